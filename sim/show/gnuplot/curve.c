@@ -73,8 +73,10 @@ void tail_axis(struct axis *axis)
     axis->tail = true;
     axis->from = 0;
     axis->to = 4;
-    text_add(&axis->ticks, "'0' 0, '50' %.4f, '90' 1, '99' 2, '99.9' 3, '99.99' 4",
-             tail_axis_position(.5));
+    static const double percentiles[] = {0, 50, 90, 99, 99.9, 99.99};
+    for (size_t i = 0; i < countof(percentiles); i++)
+        axis_add_named_tick(axis, fmin(tail_axis_position(percentiles[i] / 100), axis->to),
+                            str("%g", percentiles[i]));
 }
 
 /* Of which the quantiles are drawn: shares in parts of 10,000, evenly on the axis. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/show/gnuplot/labels.h"
 #include "sim/show/results.h"
 
 /* Sizes in SVG pixels. The title, note, legend and marker labels go above the plot area (the
@@ -21,28 +22,29 @@ enum {
     SWATCH = 20,
     SPACE = 14,
     TITLE_POINTS = 12,
-    POINTS = 10,
-    TEXT_COLUMNS = 120,
+    POINTS = LABEL_POINTS,
+    TEXT_COLUMNS = 400,
     PNG_SCALE = 2,
     CROWD_BYTES = 16000, /* above this much data (about 1,000 dots), dots are drawn smaller */
     X_TICK = 48,         /* the least distance between ticks */
     Y_TICK = 34,
+    TICK_GAP = 16, /* between the y axis and the names of its ticks, with the margin */
 };
 #define GREY "#555555"
+#define MARK_LINE "front lw 0.8 lc rgb '" GREY "'"
 
 static const char *const colours[] = {
     [BLUE] = "#0072b2",   [VERMILION] = "#d55e00", [GREEN] = "#009e73", [PURPLE] = "#cc79a7",
     [ORANGE] = "#e69f00", [SKY] = "#56b4e9",       [BLACK] = "#000000"};
 _Static_assert(countof(colours) == COLOURS, "every colour has its number");
 
-/* A diagram laid out for one width. The header is laid out twice: first with `out` NULL, only to
- * measure its height. */
+/* A diagram laid out for one width. The header is laid out twice: first with `sheet.out` NULL, only
+ * to measure its height. */
 struct layout {
     const struct diagram *diagram;
-    uint32_t width, height;
+    struct label_sheet sheet;
     uint32_t left, panel; /* the left margin, and the plot area's height */
     uint32_t y;           /* the centre of the next row of text, from the top */
-    FILE *out;
 };
 
 /* ---- series ---- */
@@ -64,6 +66,19 @@ void series_add_row(struct series *series, const double *numbers, size_t count)
     text_add(&series->data, "\n");
 }
 
+const char *series_read_row(const char *line, double numbers[4], const char **words)
+{
+    for (size_t i = 0; i < 4; i++) {
+        char *end = NULL;
+        line += strspn(line, " ");
+        numbers[i] = *line == '\n' || *line == '"' ? NAN : strtod(line, &end);
+        line = end ? end : line;
+    }
+    if (words)
+        *words = IF(*line == '"', "%.*s", (int)strcspn(line + 1, "\""), line + 1);
+    return strchr(line, '\n') + 1;
+}
+
 void series_add_label(struct series *series, const double place[2], const char *words)
 {
     text_add(&series->data, "%.10g %.10g %s\n", place[0], place[1], draw_column(words));
@@ -71,12 +86,16 @@ void series_add_label(struct series *series, const double place[2], const char *
 
 void axis_add_named_tick(struct axis *axis, double at, const char *name)
 {
-    /* Each % is doubled, because gnuplot treats a label as a format string. */
-    struct text format = {0};
-    for (; *name; name++)
-        text_add(&format, *name == '%' ? "%%%c" : "%c", *name);
-    text_add(&axis->ticks, "%s%s %.10g", axis->ticks.count ? ", " : "",
-             draw_quoted(str_take(&format)), at);
+    axis->ticks =
+        make_room(axis->ticks, &axis->tick_room, axis->tick_count + 1, sizeof *axis->ticks);
+    axis->ticks[axis->tick_count++] = (struct tick){at, copy_text(name)};
+}
+
+static void free_ticks(struct axis *axis)
+{
+    for (size_t i = 0; i < axis->tick_count; i++)
+        free(axis->ticks[i].name);
+    free(axis->ticks);
 }
 
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
@@ -105,8 +124,8 @@ void diagram_close(struct diagram *diagram)
     free(diagram->series);
     text_close(&diagram->title);
     text_close(&diagram->note);
-    text_close(&diagram->x.ticks);
-    text_close(&diagram->y.ticks);
+    free_ticks(&diagram->x);
+    free_ticks(&diagram->y);
     *diagram = (struct diagram){.count = 0};
 }
 
@@ -171,19 +190,18 @@ static const char *axis_label(const struct axis *axis)
     return strstr(axis->label, "log scale") ? axis->label : str("%s%s", axis->label, scale);
 }
 
-/* Appends a labelled tick at `at` to a gnuplot tick list, unless it lies outside the axis. */
-static void add_tick(const struct axis *axis, double at, struct text *ticks)
+/* Adds a tick that is named by its number, unless it lies outside the axis. */
+static void add_tick(struct axis *axis, double at)
 {
     double shown = is_shown_in_seconds(axis) ? at / 1000 : at;
     if (at < axis->from || at > axis->to || (axis->whole && (at < 0 || at >= 0x1p63)))
         return;
-    text_add(ticks, "%s'%s' %.10g", ticks->count ? ", " : "",
-             axis->whole ? str_count((uint64_t)shown) : str("%.7g", shown), at);
+    axis_add_named_tick(axis, at, axis->whole ? str_count((uint64_t)shown) : str("%.7g", shown));
 }
 
 /* Adds ticks at powers of ten, such as 0.1, 1 and 10, and skips some if there are too many. If
  * there is room, also adds ticks at 2 and 5 times each power. */
-static void add_log_ticks(const struct axis *axis, double most, struct text *ticks)
+static void add_log_ticks(struct axis *axis, double most)
 {
     static const double digits[] = {1, 2, 5};
     double decades = log10(axis->to / axis->from);
@@ -191,98 +209,151 @@ static void add_log_ticks(const struct axis *axis, double most, struct text *tic
     int step = (int)ceil(decades / (most + 1));
     for (int power = (int)floor(log10(axis->from)); pow(10, power) <= axis->to; power += step)
         for (size_t i = 0; i < used; i++)
-            add_tick(axis, digits[i] * pow(10, power), ticks);
+            add_tick(axis, digits[i] * pow(10, power));
 }
 
 /* Adds evenly spaced ticks, with at most `most` steps. A step is 1, 2 or 5 times a power of ten. */
-static void add_linear_ticks(const struct axis *axis, double most, struct text *ticks)
+static void add_linear_ticks(struct axis *axis, double most)
 {
     double least = (axis->to - axis->from) / most, power = pow(10, floor(log10(least)));
     double digit = least / power;
     double step = power * (digit > 5 ? 10 : digit > 2 ? 5 : digit > 1 ? 2 : 1);
     step = axis->whole ? fmax(step, 1) : step;
     for (int i = 0; i <= (int)most + 1; i++)
-        add_tick(axis, (ceil(axis->from / step) + i) * step + 0.0, ticks);
+        add_tick(axis, (ceil(axis->from / step) + i) * step + 0.0);
 }
 
-/* Writes the gnuplot commands for the scale, range, grid and ticks of axis `name` ("x" or "y"). */
-static void write_axis(const struct axis *axis, const char *name, double most_ticks, FILE *out)
+/* Returns a copy of the axis with its named ticks, or else with at most `most` round steps. The
+ * caller frees the ticks. */
+static struct axis axis_with_ticks(const struct axis *axis, double most)
 {
-    struct text ticks = {0};
-    if (axis->log)
-        fprintf(out, "set logscale %s\nset format %s '%%g'\n", name, name);
-    if (axis->from < axis->to)
-        fprintf(out, "set %srange [%.10g:%.10g]\n", name, axis->from, axis->to);
-    if (axis->ticks.count)
-        text_add(&ticks, "%s", text_of(&axis->ticks));
-    else if (axis->from < axis->to)
-        (axis->log ? add_log_ticks : add_linear_ticks)(axis, most_ticks, &ticks);
-    fprintf(out, "set grid %s%stics\nset %stics nomirror out scale %s font ',%d'",
-            axis->lanes ? "no" : "", name, name, axis->lanes ? "0" : "0.5", POINTS);
-    fprintf(out, "%s\n", IF(ticks.count, " (%s)", str_take(&ticks)));
+    struct axis copy = *axis;
+    copy.ticks = NULL;
+    copy.tick_count = copy.tick_room = 0;
+    for (size_t i = 0; i < axis->tick_count; i++)
+        axis_add_named_tick(&copy, axis->ticks[i].at, axis->ticks[i].name);
+    if (!axis->tick_count && !axis->lanes && axis->from < axis->to)
+        (axis->log ? add_log_ticks : add_linear_ticks)(&copy, most);
+    return copy;
 }
 
-/* ---- text above the plot area ---- */
+static uint32_t panel_width(const struct layout *layout)
+{
+    return layout->sheet.width - layout->left - RIGHT;
+}
 
-/* Returns the position and size of a diagram's plot area, in SVG pixels. */
+static double panel_top(const struct layout *layout)
+{
+    return (double)layout->sheet.height - FOOT - layout->panel;
+}
+
+static double pixel_x(const struct layout *layout, double value)
+{
+    const struct axis *x = &layout->diagram->x;
+    return layout->left +
+           (x->from < x->to ? axis_relative_position(x, value) : 0) * panel_width(layout);
+}
+
+static double pixel_y(const struct layout *layout, double value)
+{
+    return panel_top(layout) +
+           (1 - axis_relative_position(&layout->diagram->y, value)) * layout->panel;
+}
+
+/* Returns the x axis with its ticks. A tick has no name if that would touch the previous name, or
+ * leave the chart. */
+static struct axis x_axis_with_ticks(const struct layout *layout)
+{
+    const struct axis *own = &layout->diagram->x;
+    double digits = own->whole ? log10(fmax(own->to, 1)) : 0, free_from = 0;
+    struct axis x = axis_with_ticks(own, panel_width(layout) / fmax(X_TICK, SPACE * digits));
+    for (size_t i = 0; i < x.tick_count; i++) {
+        double at = pixel_x(layout, x.ticks[i].at), half = label_width(x.ticks[i].name, POINTS) / 2;
+        if (at - half < free_from || at + half > layout->sheet.width)
+            x.ticks[i].name[0] = '\0';
+        else
+            free_from = at + half + MARGIN / 2.0;
+    }
+    return x;
+}
+
+static struct axis y_axis_with_ticks(const struct layout *layout)
+{
+    return axis_with_ticks(&layout->diagram->y, (double)layout->panel / Y_TICK);
+}
+
+static const char *quoted_tick(const struct tick *tick)
+{
+    /* Each % is doubled, because gnuplot treats a label as a format string. */
+    struct text format = {0};
+    for (const char *at = tick->name; *at; at++)
+        text_add(&format, *at == '%' ? "%%%c" : "%c", *at);
+    return str("%s %.10g", draw_quoted(str_take(&format)), tick->at);
+}
+
+/* Writes the gnuplot commands for the scale, range, grid and ticks of axis `name` ("x" or "y").
+ * Frees the ticks. */
+static void write_axis(struct axis axis, const char *name, FILE *out)
+{
+    struct strs ticks = {0};
+    if (axis.log)
+        fprintf(out, "set logscale %s\nset format %s '%%g'\n", name, name);
+    if (axis.from < axis.to)
+        fprintf(out, "set %srange [%.10g:%.10g]\n", name, axis.from, axis.to);
+    for (size_t i = 0; i < axis.tick_count; i++)
+        strs_add(&ticks, quoted_tick(&axis.ticks[i]));
+    fprintf(out, "set grid %s%stics\n", axis.lanes ? "no" : "", name);
+    if (axis.lanes && !ticks.count)
+        fprintf(out, "unset %stics\n", name);
+    else
+        fprintf(out, "set %stics nomirror out scale %s font ',%d'%s\n", name,
+                axis.lanes ? "0" : "0.5", POINTS, IF(ticks.count, " (%s)", strs_join(ticks, ", ")));
+    free_ticks(&axis);
+}
+
+/* ---- text above and below the plot area ---- */
+
 struct panel diagram_panel(bool narrow)
 {
     return (struct panel){LEFT, (narrow ? NARROW_WIDTH : WIDTH) - LEFT - RIGHT, FOOT, PANEL};
 }
 
-/* Estimates the text's width in pixels in DejaVu Sans, which is wider than its fallback fonts. */
-static double estimate_text_width(const char *words, size_t size, int points)
-{
-    double ems = 0;
-    for (size_t i = 0; i < size; i++)
-        ems += strchr(" ijlftr.,:;'()[]", words[i]) ? .37 : strchr("mwMW%=", words[i]) ? .95 : .64;
-    return ems * points * 4 / 3;
-}
-
-/* Converts pixels to gnuplot's screen coordinates, which run from 0 to 1 from the bottom left. */
 static const char *screen_position(const struct layout *layout, double x, double y)
 {
-    return str("screen %.4f, screen %.4f", x / layout->width, 1 - y / layout->height);
+    return label_screen_position(&layout->sheet, (struct pixel){x, y});
 }
 
-struct words {
-    const char *text, *colour;
-    int points;
-};
-
-/* Writes a gnuplot label at `x` in the current row. Writes nothing if layout->out is NULL. */
-static void write_label(const struct layout *layout, double x, struct words words)
+static struct label plain_label(const char *words, const char *colour)
 {
-    if (layout->out)
-        fprintf(layout->out, "set label %s at %s left font ',%d' tc rgb '%s'\n",
-                draw_quoted(words.text), screen_position(layout, x, layout->y), words.points,
-                words.colour);
-}
-
-/* Returns how many bytes fit into the width. Breaks between words if possible, and always takes at
- * least one character. */
-static size_t bytes_that_fit(struct words words, double width)
-{
-    size_t size = 0, blank = 0;
-    for (; words.text[size]; size++) {
-        bool begins = ((unsigned char)words.text[size] & 0xc0) != 0x80;
-        blank = words.text[size] == ' ' ? size : blank;
-        if (size && begins && estimate_text_width(words.text, size + 1, words.points) > width)
-            return blank ? blank : size;
-    }
-    return size;
+    return (struct label){.words = words, .colour = colour, .points = POINTS};
 }
 
 /* Writes the text starting at `x`, wrapped into as many rows as it needs. */
-static void write_wrapped_text(struct layout *layout, double x, struct words words)
+static void write_wrapped_text(struct layout *layout, double x, struct label label)
 {
     struct text all = {0};
-    draw_clipped(words.text, TEXT_COLUMNS, &all);
-    for (words.text = str_take(&all); *words.text; layout->y += ROW) {
-        size_t size = bytes_that_fit(words, layout->width - MARGIN - x);
-        write_label(layout, x,
-                    (struct words){str("%.*s", (int)size, words.text), words.colour, words.points});
-        words.text += size + (words.text[size] == ' ');
+    draw_clipped(label.words, TEXT_COLUMNS, &all);
+    struct strs lines = label_lines(str_take(&all), label.points, layout->sheet.width - MARGIN - x);
+    for (size_t i = 0; i < lines.count; i++, layout->y += ROW) {
+        label.words = lines.items[i];
+        label_write(&layout->sheet, (struct pixel){x, layout->y}, label);
+    }
+}
+
+/* Writes the label of the x axis in the middle below it. A long one moves left, and may take two
+ * lines. */
+static void write_x_label(struct layout *layout)
+{
+    double room = layout->sheet.width - 2 * MARGIN;
+    struct strs lines = label_lines(axis_label(&layout->diagram->x), POINTS, room);
+    double y = layout->sheet.height - ROW
+    / 2.0 - (lines.count > 1 ? LABEL_HEIGHT - 5 : 2);
+    for (size_t i = 0; i < lines.count; i++, y += LABEL_HEIGHT - 2) {
+        struct label label = plain_label(lines.items[i], GREY);
+        double x = fmin(layout->left + panel_width(layout) / 2.0,
+                        MARGIN + room - label_width(label.words, POINTS) / 2);
+        label.centred = true;
+        label_write(&layout->sheet, (struct pixel){x, y}, label);
     }
 }
 
@@ -293,14 +364,14 @@ static void write_legend_swatch(const struct layout *layout, double x, const str
     bool area = series->kind == SERIES_AREA || series->kind == SERIES_BOXES ||
                 series->kind == SERIES_FRAMES;
     double half = area ? 5 : 1.3;
-    if (!layout->out)
+    if (!layout->sheet.out)
         return;
     if (series->kind == SERIES_DOTS || series->kind == SERIES_RINGS)
-        fprintf(layout->out, "set label '' at %s point %s lc rgb '%s'\n",
+        fprintf(layout->sheet.out, "set label '' at %s point %s lc rgb '%s'\n",
                 screen_position(layout, x + SWATCH / 2.0, layout->y),
                 series->kind == SERIES_DOTS ? "pt 7 ps 0.6" : "pt 6 ps 1.1 lw 1.5", colour);
     else
-        fprintf(layout->out, "set object rectangle from %s to %s front fc rgb '%s' fs %s\n",
+        fprintf(layout->sheet.out, "set object rectangle from %s to %s front fc rgb '%s' fs %s\n",
                 screen_position(layout, x, layout->y - half),
                 screen_position(layout, x + SWATCH - 5, layout->y + half), colour,
                 series->kind == SERIES_FRAMES ? "empty lw 2"
@@ -317,14 +388,14 @@ static void write_legend(struct layout *layout)
         const struct series *series = &layout->diagram->series[i];
         if (!series->name || !*series->name || series->kind == SERIES_MARK)
             continue;
-        double width = SWATCH + estimate_text_width(series->name, strlen(series->name), POINTS);
-        if (x + width > layout->width - MARGIN) {
+        double width = SWATCH + label_width(series->name, POINTS);
+        if (x + width > layout->sheet.width - MARGIN) {
             x = MARGIN;
             layout->y = end;
         }
         uint32_t row = layout->y;
         write_legend_swatch(layout, x, series);
-        write_wrapped_text(layout, x + SWATCH, (struct words){series->name, "#000000", POINTS});
+        write_wrapped_text(layout, x + SWATCH, plain_label(series->name, colours[BLACK]));
         end = layout->y;
         layout->y = row;
         x += width + SPACE;
@@ -334,69 +405,149 @@ static void write_legend(struct layout *layout)
 
 static double mark_label_width(const struct series *series)
 {
-    return series->kind == SERIES_MARK
-               ? estimate_text_width(series->name, strlen(series->name), POINTS) + SPACE / 2.0
-               : 0;
+    return series->kind == SERIES_MARK ? label_width(series->name, POINTS) + SPACE : 0;
 }
 
 /* Writes one row of labels for the vertical marker lines. Each label goes as near to its line as
- * its neighbours allow, with a connector. Returns the index of the first series that did not fit in
- * the row. */
-static size_t write_mark_labels(struct layout *layout, size_t first)
+ * its neighbours allow. Stores in `starts` where each label's connector begins. Returns the index
+ * of the first series that did not fit in the row. */
+static size_t write_row_of_marks(struct layout *layout, size_t first, struct pixel *starts)
 {
     const struct diagram *diagram = layout->diagram;
-    double rest = 0, free_from = MARGIN, room = layout->width - MARGIN;
+    double rest = 0, free_from = MARGIN, right = layout->sheet.width - MARGIN + SPACE - 1;
     size_t end = first;
-    for (; end < diagram->count &&
-           (rest <= 0 || rest + mark_label_width(&diagram->series[end]) <= room);
-         end++)
-        rest += mark_label_width(&diagram->series[end]);
-    uint32_t rows = rest > 0;
+    for (; end < diagram->count; end++) {
+        double width = mark_label_width(&diagram->series[end]);
+        if (rest > 0 && MARGIN + rest + width > right)
+            break;
+        rest += width;
+    }
+    uint32_t row = layout->y, next_row = row;
     for (size_t i = first; i < end; i++) {
         const struct series *mark = &diagram->series[i];
         if (mark->kind != SERIES_MARK)
             continue;
-        double width = mark_label_width(mark),
-               rule = layout->left + axis_relative_position(&diagram->x, mark->at) *
-                                         (layout->width - layout->left - RIGHT);
-        double x = fmax(free_from, fmin(rule - width / 2, layout->width - rest));
-        write_label(layout, x, (struct words){mark->name, colours[mark->colour], POINTS});
-        if (layout->out)
-            fprintf(layout->out, "set arrow from %s to %s nohead lw 0.8 lc rgb '" GREY "'\n",
-                    screen_position(layout, fmax(x + SPACE, fmin(rule, x + width - 2 * SPACE)),
-                                    layout->y + ROW / 2.0),
-                    screen_position(layout, rule, layout->height - FOOT - layout->panel));
+        double width = mark_label_width(mark), rule = pixel_x(layout, mark->at);
+        double x = fmax(free_from, fmin(rule - (width - SPACE) / 2, right - rest));
+        layout->y = row;
+        write_wrapped_text(layout, x, plain_label(mark->name, colours[mark->colour]));
+        starts[i] = (struct pixel)
+        {
+            fmax(x + MARGIN, fmin(rule, x + width - SPACE - MARGIN)), layout->y - ROW
+            / 2.0
+        };
+        next_row = layout->y + MARGIN;
         free_from = x + width;
         rest -= width;
     }
-    layout->y += rows * (ROW + MARGIN);
+    layout->y = next_row;
     return end;
 }
 
+/* Writes the labels of the marks, and a connector from each to the top of its line. */
+static void write_mark_labels(struct layout *layout)
+{
+    const struct diagram *diagram = layout->diagram;
+    struct pixel *starts = allocate(diagram->count, sizeof *starts);
+    for (size_t next = 0; next < diagram->count;)
+        next = write_row_of_marks(layout, next, starts);
+    for (size_t i = 0; i < diagram->count; i++)
+        if (diagram->series[i].kind == SERIES_MARK)
+            label_write_line_between(
+                &layout->sheet, starts[i],
+                (struct pixel){pixel_x(layout, diagram->series[i].at), panel_top(layout)},
+                MARK_LINE);
+    free(starts);
+}
+
 /* Writes the title, note, legend, y axis label and marker labels above the plot area, and advances
- * layout->y past them. If layout->out is NULL, only measures their height. */
+ * layout->y past them. */
 static void write_header(struct layout *layout)
 {
     const struct diagram *diagram = layout->diagram;
+    struct label title = plain_label(text_of(&diagram->title), colours[BLACK]);
+    title.points = TITLE_POINTS;
     layout->y = ROW
     / 2 + MARGIN;
-    write_wrapped_text(layout, MARGIN,
-                       (struct words){text_of(&diagram->title), "#000000", TITLE_POINTS});
+    write_wrapped_text(layout, MARGIN, title);
     layout->y += 2;
-    write_wrapped_text(layout, MARGIN, (struct words){text_of(&diagram->note), GREY, POINTS});
+    write_wrapped_text(layout, MARGIN, plain_label(text_of(&diagram->note), GREY));
     write_legend(layout);
     layout->y += MARGIN;
-    write_wrapped_text(layout, MARGIN, (struct words){axis_label(&diagram->y), GREY, POINTS});
-    for (size_t next = 0; next < diagram->count;)
-        next = write_mark_labels(layout, next);
+    write_wrapped_text(layout, MARGIN, plain_label(axis_label(&diagram->y), GREY));
+    write_mark_labels(layout);
+}
+
+/* ---- text in the plot area ---- */
+
+static bool is_on_a_bar(const struct diagram *diagram, const double point[2])
+{
+    for (const struct series *one = diagram->series; one < diagram->series + diagram->count; one++)
+        for (const char *line = text_of(&one->data); one->kind == SERIES_BOXES && *line;) {
+            double bar[4];
+            line = series_read_row(line, bar, NULL);
+            if (point[0] >= bar[0] && point[0] < bar[1] && point[1] > bar[2] && point[1] < bar[3])
+                return true;
+        }
+    return false;
+}
+
+/* Writes a label of SERIES_WORDS, wrapped at the chart's edge. Returns its number of lines. */
+static size_t write_words(struct layout *layout, const double point[2], struct label label)
+{
+    struct pixel at = {pixel_x(layout, point[0]) + MARGIN, pixel_y(layout, point[1])};
+    struct strs lines = label_lines(label.words, POINTS, layout->sheet.width - at.x);
+    label.backed = !is_on_a_bar(layout->diagram, point);
+    at.y -= ((double)lines.count - 1) * LABEL_HEIGHT / 2;
+    for (size_t i = 0; i < lines.count; i++, at.y += LABEL_HEIGHT) {
+        label.words = lines.items[i];
+        label_write(&layout->sheet, at, label);
+    }
+    return lines.count;
+}
+
+/* Writes the label of a heat map's square, unless it would touch the square's frame even in smaller
+ * letters. The colour then still shows the value. */
+static void write_cell_label(struct layout *layout, const double point[2], struct label label)
+{
+    double room = .94 * (pixel_x(layout, point[0] + 1) - pixel_x(layout, point[0])) - MARGIN / 2.0;
+    label.centred = true;
+    label.points -= label_width(label.words, label.points) > room;
+    if (label_width(label.words, label.points) <= room)
+        label_write(&layout->sheet,
+                    (struct pixel){pixel_x(layout, point[0]), pixel_y(layout, point[1])}, label);
+}
+
+static bool is_text(const struct series *series)
+{
+    return series->kind == SERIES_WORDS || series->kind == SERIES_LABELS;
+}
+
+/* Writes the labels of all series of text. Returns the most lines that one of them takes. */
+static uint32_t write_panel_labels(struct layout *layout)
+{
+    const struct diagram *diagram = layout->diagram;
+    size_t most = 1;
+    for (const struct series *one = diagram->series; one < diagram->series + diagram->count; one++)
+        for (const char *line = text_of(&one->data); is_text(one) && *line;) {
+            struct label label = plain_label(NULL, colours[one->colour]);
+            double point[4];
+            line = series_read_row(line, point, &label.words);
+            if (one->kind == SERIES_LABELS)
+                write_cell_label(layout, point, label);
+            else
+                most = max_u64(most, write_words(layout, point, label));
+        }
+    return (uint32_t)most;
 }
 
 /* ---- script ---- */
 
 /* Writes the series' clause of the gnuplot "plot" command. `index` is its position among the
  * series, and `block` is its block in the data file. */
-static void write_series(const struct series *series, size_t index, size_t block, FILE *out)
+static void write_series(const struct diagram *diagram, size_t index, size_t block, FILE *out)
 {
+    const struct series *series = &diagram->series[index];
     /* The plot clause for each kind; the series' colour is appended to it. A dot is drawn as a
      * short round line, which takes a quarter of the bytes of a point in SVG. */
     static const char *const how[] = {
@@ -406,7 +557,6 @@ static void write_series(const struct series *series, size_t index, size_t block
             "using 1:2 with filledcurves closed fs transparent solid 0.15 noborder lc rgb '#",
         [SERIES_POINTS] = "using 1:2:3:4 with yerrorlines pt 7 ps 0.7 lw 1.5 lc rgb '#",
         [SERIES_BOXES] = "using 1:3:1:2:3:4 with boxxyerror fs solid 0.9 noborder lc rgb '#",
-        [SERIES_WORDS] = "using 1:2:3 with labels left offset 0.3,0 font ',10' tc rgb '#",
         [SERIES_TRACE] = "using 1:2 with steps lw 1.5 lc rgb '#b8",
         [SERIES_DOTS] = "using 1:2:(dot):(0) with vectors nohead lw dot_size lc rgb '#50",
         [SERIES_RINGS] = "using 1:2 with points pt 6 ps 1.1 lw 1.5 lc rgb '#",
@@ -416,10 +566,11 @@ static void write_series(const struct series *series, size_t index, size_t block
         [SERIES_CELLS] =
             "using 1:2:(0.5):(0.5):4 with boxxyerror fs solid noborder lc rgb variable",
         [SERIES_FRAMES] = "using 1:2:(0.47):(0.45) with boxxyerror fs empty lw 2.5 lc rgb '#",
-        [SERIES_FLOORS] = "using 1:2 with points pt 9 ps 0.9 lc rgb '#",
-        [SERIES_LABELS] = "using 1:2:3 with labels center font ',10' tc rgb '#"};
+        [SERIES_FLOORS] = "using 1:2 with points pt 9 ps 0.9 lc rgb '#"};
     fputs(index ? ", \\\n     " : "plot ", out);
-    if (!series->data.count) { /* gnuplot warns about a block without data */
+    /* gnuplot warns about a block without data. Among lanes, a mark is only its line. */
+    if (!series->data.count || is_text(series) ||
+        (series->kind == SERIES_MARK && diagram->y.lanes)) {
         fputs("NaN", out);
         return;
     }
@@ -452,8 +603,8 @@ static void write_script(const void *of, FILE *out)
 {
     struct layout layout = *(const struct layout *)of;
     const struct diagram *diagram = layout.diagram;
-    double width = layout.width, height = layout.height;
-    layout.out = out;
+    double width = layout.sheet.width, height = layout.sheet.height;
+    layout.sheet.out = out;
     fputs("set encoding utf8\nset border 3 lc rgb '" GREY "'\nset grid lc rgb '#e4e4e4' lt 1 lw 1\n"
           "unset label\nunset arrow\nunset object\nunset key\n",
           out);
@@ -464,22 +615,18 @@ static void write_script(const void *of, FILE *out)
             (diagram->x.to - diagram->x.from) / 2000);
     fprintf(out, "dot_size = %d\n", has_many_data_points(diagram) ? 3 : 6);
     write_header(&layout);
-    fprintf(out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n",
-            draw_quoted(axis_label(&diagram->x)),
-            screen_position(&layout, (width + layout.left - RIGHT) / 2, height - ROW / 2.0 - 2),
-            POINTS);
-    double digits = diagram->x.whole ? log10(fmax(diagram->x.to, 1)) : 0;
-    write_axis(&diagram->x, "x", (width - layout.left - RIGHT) / fmax(X_TICK, SPACE * digits), out);
-    write_axis(&diagram->y, "y", (double)layout.panel / Y_TICK, out);
-    for (size_t i = 0; i < diagram->count; i++)
-        if (diagram->series[i].kind == SERIES_MARK)
-            fprintf(out,
-                    "set arrow from first %.10g, graph 0 to first %.10g, graph 1 nohead "
-                    "lw 0.8 lc rgb '" GREY "'\n",
-                    diagram->series[i].at, diagram->series[i].at);
+    write_x_label(&layout);
+    write_panel_labels(&layout);
+    write_axis(x_axis_with_ticks(&layout), "x", out);
+    write_axis(y_axis_with_ticks(&layout), "y", out);
+    for (const struct series *one = diagram->series; one < diagram->series + diagram->count; one++)
+        if (one->kind == SERIES_MARK)
+            label_write_line_between(
+                &layout.sheet, (struct pixel){pixel_x(&layout, one->at), panel_top(&layout)},
+                (struct pixel){pixel_x(&layout, one->at), height - FOOT}, MARK_LINE);
     uint32_t lines = 0;
     for (size_t i = 0, block = 0; i < diagram->count; i++) {
-        write_series(&diagram->series[i], i, block, out);
+        write_series(diagram, i, block, out);
         write_dashes(&diagram->series[i], &lines, out);
         block += diagram->series[i].data.count > 0; /* gnuplot does not count empty blocks */
     }
@@ -501,20 +648,31 @@ static const char *diagram_or_series_title(const void *of, size_t part)
 static void add_tooltip_data(const void *of, struct text *xml)
 {
     const struct layout *layout = of;
-    text_add(xml, "%u %u %u %u", layout->left, layout->width - layout->left - RIGHT, FOOT,
-             layout->panel);
-    if (layout->width == WIDTH)
+    text_add(xml, "%u %u %u %u", layout->left, panel_width(layout), FOOT, layout->panel);
+    if (layout->sheet.width == WIDTH)
         diagram_add_tooltips(layout->diagram, xml);
+}
+
+/* Returns a left margin that has room for the names of the y axis's ticks. */
+static uint32_t left_margin(const struct layout *layout)
+{
+    struct axis y = y_axis_with_ticks(layout);
+    double left = fmax(layout->diagram->left, y.lanes && !y.tick_count ? RIGHT : LEFT);
+    for (size_t i = 0; i < y.tick_count; i++)
+        left = fmax(left, label_width(y.ticks[i].name, POINTS) + TICK_GAP);
+    free_ticks(&y);
+    return (uint32_t)ceil(left);
 }
 
 static struct layout compute_layout(const struct diagram *diagram, uint32_t width)
 {
     struct layout layout = {.diagram = diagram,
-                            .width = width,
-                            .left = diagram->left > LEFT ? diagram->left : LEFT,
+                            .sheet.width = width,
                             .panel = diagram->height ? diagram->height : PANEL};
+    layout.left = left_margin(&layout);
+    layout.panel *= write_panel_labels(&layout); /* a lane has room for one line of its label */
     write_header(&layout);
-    layout.height = layout.y + layout.panel + FOOT;
+    layout.sheet.height = layout.y + layout.panel + FOOT;
     return layout;
 }
 
@@ -531,11 +689,11 @@ enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const
                                           .script = write_script,
                                           .title = diagram_or_series_title,
                                           .values = add_tooltip_data,
-                                          .width = wide.width,
-                                          .height = wide.height,
+                                          .width = wide.sheet.width,
+                                          .height = wide.sheet.height,
                                           .png_scale = PNG_SCALE,
                                           .narrow = &narrow,
-                                          .narrow_width = narrow.width,
-                                          .narrow_height = narrow.height},
+                                          .narrow_width = narrow.sheet.width,
+                                          .narrow_height = narrow.sheet.height},
                         error);
 }

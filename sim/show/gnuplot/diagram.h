@@ -14,7 +14,7 @@ enum series_kind {
     SERIES_AREA,   /* x, y: the outline of a shaded band, such as a line's interval */
     SERIES_POINTS, /* x, y, low, high: points with their intervals, joined by a thin line */
     SERIES_BOXES,  /* from x, to x, from y, to y: filled rectangles */
-    SERIES_WORDS,  /* x, y, text: a label beside the point */
+    SERIES_WORDS,  /* x, y, text: a label right of the point; the axes must have ranges */
     SERIES_TRACE,  /* x, y: faint steps, one of many */
     SERIES_DOTS,   /* x, y: a scatter; the x axis must have a range */
     SERIES_RINGS,  /* x, y: a few points that stand out */
@@ -26,7 +26,7 @@ enum series_kind {
     SERIES_SPANS,
     SERIES_CELLS,  /* x, y, value, 0xRRGGBB: the squares of a heat map, at whole x and y */
     SERIES_FRAMES, /* x, y: outlines around squares of a heat map */
-    SERIES_LABELS, /* x, y, text: a label centred on the point */
+    SERIES_LABELS, /* x, y, text: a label centred in a square of a heat map, if it fits */
 };
 
 /* The Okabe-Ito palette, which most colour-blind readers can tell apart. */
@@ -47,7 +47,11 @@ struct axis {
     bool tail;         /* percentile scale: 0.9, 0.99 and 0.999 are evenly spaced */
     bool lanes;        /* the ticks name categories, such as brokers, so there is no grid */
     double from, to;   /* the range; if both are 0, it fits the data */
-    struct text ticks; /* custom ticks, such as "'0.9' 1, '0.99' 2"; may be empty */
+    struct tick {      /* on x, in ascending order; without any, round numbers are chosen */
+        double at;
+        char *name;
+    } * ticks;
+    size_t tick_count, tick_room;
 };
 
 /* Returns the value's relative position on the axis: 0 at `from`, 1 at `to`. */
@@ -62,7 +66,7 @@ struct diagram {
     struct axis x, y;
     struct series *series; /* the first is drawn first */
     size_t count, room;
-    uint32_t height, left; /* plot area's height and left margin in pixels; 0 for the default */
+    uint32_t height, left; /* least plot height and left margin in pixels; 0 for the default */
 };
 
 /* Adds a series to the diagram, which starts as {0}. The name is copied. The returned series is
@@ -71,9 +75,12 @@ struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum 
                            const char *name);
 /* Adds a row of the data: `count` numbers. */
 void series_add_row(struct series *series, const double *numbers, size_t count);
+/* Reads the row of a series' data at `line` into `numbers`, and `words` if that is not NULL. A
+ * missing number is NAN. Returns the next row. */
+const char *series_read_row(const char *line, double numbers[4], const char **words);
 /* Adds a text label at the position (x, y). */
 void series_add_label(struct series *series, const double place[2], const char *words);
-/* Adds a tick that has a name instead of its number. */
+/* Adds a tick that has a name instead of its number. The name is copied. */
 void axis_add_named_tick(struct axis *axis, double at, const char *name);
 /* Marks a point with a vertical line and a label such as "p50 1.09 s". The label goes above the
  * plot area, where it covers no data. The x axis must have a range. */
@@ -86,8 +93,9 @@ struct panel {
 };
 struct panel diagram_panel(bool narrow);
 
-/* Draws the diagram into the folder, as NAME.svg and other formats. Title, note and legend wrap to
- * fit; keep the names of series short, so that the legend takes a line or two. */
+/* Draws the diagram into the folder, as NAME.svg and other formats. All text wraps to fit, lines
+ * leave gaps for labels, and a tick without room for its name has none. Keep the names of series
+ * short, so that the legend takes a line or two. */
 enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const char *name,
                         struct error *error);
 void diagram_close(struct diagram *diagram);

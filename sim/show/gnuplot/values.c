@@ -1,7 +1,6 @@
 /* Generates a tooltip for each point of a diagram's curves. sim/show/pages/report/page.js shows the
  * one nearest the pointer. */
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/html.h"
@@ -47,11 +46,9 @@ static void add_series_tooltips(const struct diagram *diagram, const struct seri
 {
     bool is_dense = series->kind == SERIES_LINE || series->kind == SERIES_STEPS;
     double last[2] = {-1, -1};
-    for (const char *line = text_of(&series->data); *line; line = strchr(line, '\n') + 1) {
-        double row[4] = {NAN, NAN, NAN, NAN};
-        char *end = NULL;
-        for (size_t i = 0; i < countof(row) && *line != '\n'; i++, line = end)
-            row[i] = strtod(line, &end);
+    for (const char *line = text_of(&series->data); *line;) {
+        double row[4];
+        line = series_read_row(line, row, NULL);
         double x = axis_relative_position(&diagram->x, row[0]);
         double y = axis_relative_position(&diagram->y, row[1]);
         if (!is_inside_plot_area(x) || !is_inside_plot_area(y) ||

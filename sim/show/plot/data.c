@@ -1,11 +1,13 @@
 #include "sim/show/plot/data.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/observe/measure/outage.h"
 #include "sim/show/gnuplot/draw.h"
+#include "sim/show/gnuplot/labels.h"
 #include "sim/show/names.h"
 #include "sim/show/terminal/page.h"
 
@@ -123,30 +125,22 @@ static size_t add_fault(struct plot *plot, size_t first)
     return used;
 }
 
-/* In the bar if it is wide enough, else after it, else before it, else at the right margin. Widens
- * from .. to, the columns of the bar, to those of both. */
-static void place_label(const struct plot *plot, struct plot_fault *fault, double *from, double *to)
+struct bar_label place_bar_label(const char *words, struct pixel_range bar, struct pixel_range room)
 {
-    double width = (double)(PLOT_LETTER * (text_width(fault->label) + 2));
-    bool inside = *from + width <= *to, after = *to + width <= PLOT_RIGHT;
-    bool before = *from - width >= PLOT_LEFT;
-    fault->leftward = !inside && !after;
-    fault->label_ns = inside || (!after && before) ? fault->begin_ns : fault->end_ns;
-    if (inside)
-        return;
-    if (after) {
-        *to += width;
-    } else if (before) {
-        *from -= width;
-    } else {
-        fault->label_ns = plot->report->run->simulated_ns;
-        *from = *from + width > PLOT_RIGHT ? PLOT_RIGHT - width : *from;
-        *to = PLOT_RIGHT;
-    }
+    enum { PADDING = 5 };
+    double width = label_width(words, LABEL_POINTS), padded = width + 2 * PADDING;
+    if (bar.from + padded <= bar.to)
+        return (struct bar_label){LABEL_INSIDE, bar.from + PADDING, bar.from + padded};
+    if (bar.to + padded <= room.to)
+        return (struct bar_label){LABEL_AFTER, bar.to + PADDING, bar.to + padded};
+    if (bar.from - padded >= room.from)
+        return (struct bar_label){LABEL_BEFORE, bar.from - padded + PADDING, bar.from};
+    double left = fmin(bar.from, room.to - padded);
+    return (struct bar_label){left >= room.from ? LABEL_ABOVE : LABEL_NOWHERE, left, left + padded};
 }
 
 /* Each in the highest row with room for its bar and, if `named`, its label; false: a row more
- * would be needed for some, which share the last. */
+ * would be needed for some, which share the last, or a label is wider than the plot. */
 static bool place_faults(struct plot *plot, bool named)
 {
     double taken[ROWS_MAX] = {0};
@@ -156,8 +150,14 @@ static bool place_faults(struct plot *plot, bool named)
     for (size_t i = 0; i < plot->fault_count; i++) {
         struct plot_fault *fault = &plot->faults[i];
         double from = plot_column(plot, fault->begin_ns), to = plot_column(plot, fault->end_ns) + 2;
-        if (named)
-            place_label(plot, fault, &from, &to);
+        fault->place = (struct bar_label){LABEL_NOWHERE, 0, 0};
+        if (named) {
+            fault->place = place_bar_label(fault->label, (struct pixel_range){from, to},
+                                           (struct pixel_range){PLOT_LEFT, PLOT_RIGHT});
+            fits = fits && fault->place.side != LABEL_NOWHERE;
+            from = fmin(from, fault->place.left - 4);
+            to = fmax(to, fault->place.right);
+        }
         for (fault->row = 0; fault->row < ROWS_MAX && taken[fault->row] > from; fault->row++)
             continue;
         fits = fits && fault->row < ROWS_MAX;
@@ -221,6 +221,20 @@ static void read_gauges(struct plot *plot)
                 plot->most[gauge] = plot->readings[i].counts[gauge];
 }
 
+/* Faults that overlap are one band: a tint that deepens with their number would hide the lanes.
+ * They are in order of their begin. */
+static void find_bands(struct plot *plot)
+{
+    for (size_t i = 0; i < plot->fault_count;) {
+        uint64_t begin_ns = plot->faults[i].begin_ns, end_ns = plot->faults[i].end_ns;
+        for (i++; i < plot->fault_count && plot->faults[i].begin_ns <= end_ns; i++)
+            if (plot->faults[i].end_ns > end_ns)
+                end_ns = plot->faults[i].end_ns;
+        plot->bands = str_scope_grow(plot->bands, plot->band_count, sizeof *plot->bands);
+        plot->bands[plot->band_count++] = (struct plot_band){begin_ns, end_ns};
+    }
+}
+
 void plot_open(struct plot *plot, const struct report *report)
 {
     size_t count = report->run->cluster->deed_count;
@@ -231,6 +245,7 @@ void plot_open(struct plot *plot, const struct report *report)
     plot->led = compute_led_partitions(report->run, report->strip, LED_LANES_MAX);
     for (size_t i = 0; i < count;)
         i += add_fault(plot, i);
+    find_bands(plot);
     if (place_faults(plot, true))
         return;
     place_faults(plot, false);
@@ -300,33 +315,23 @@ static void led_data(const struct plot *plot, FILE *out)
     }
 }
 
-/* Faults that overlap are one band: a tint that deepens with their number would hide the lanes.
- * They are in order of their begin. */
-static void band_data(const struct plot *plot, FILE *out)
-{
-    for (size_t i = 0; i < plot->fault_count;) {
-        uint64_t begin_ns = plot->faults[i].begin_ns, end_ns = plot->faults[i].end_ns;
-        for (i++; i < plot->fault_count && plot->faults[i].begin_ns <= end_ns; i++)
-            if (plot->faults[i].end_ns > end_ns)
-                end_ns = plot->faults[i].end_ns;
-        fprintf(out, "%.9f %.9f\n", plot_seconds(begin_ns), plot_seconds(end_ns));
-    }
-}
-
 static void fault_data(const struct plot *plot, bool labels, FILE *out)
 {
     for (size_t i = 0; i < plot->fault_count; i++) {
         const struct plot_fault *fault = &plot->faults[i];
         double from = plot_seconds(fault->begin_ns), to = plot_seconds(fault->end_ns);
         uint32_t row = fault->row + !plot->named;
+        double label =
+            (fault->place.left - PLOT_LEFT) / (PLOT_RIGHT - PLOT_LEFT) * plot_duration(plot);
+        bool thin = fault->place.side == LABEL_ABOVE;
         if (!labels)
-            fprintf(out, "%.9f %.9f %u\n", from, to, row);
+            fprintf(out, "%.9f %.9f %u %.2f\n", from, to, row, thin ? .78 : .08);
         else if (plot->named)
-            fprintf(out, "%.9f %u %d %s\n", plot_seconds(fault->label_ns), row, fault->leftward,
+            fprintf(out, "%.9f %.2f %s\n", label, row + (thin ? .38 : .5),
                     draw_column(fault->label));
     }
     if (labels && !plot->named)
-        fprintf(out, "0 0 0 %s\n", draw_column(text_of(&plot->summary)));
+        fprintf(out, "0 0.5 %s\n", draw_column(text_of(&plot->summary)));
 }
 
 void plot_data(const struct plot *plot, FILE *out)
@@ -351,9 +356,11 @@ void plot_data(const struct plot *plot, FILE *out)
     if (!plot->fault_count)
         return;
     fputs("\n\n# times with a fault: from s, to s\n", out);
-    band_data(plot, out);
-    fputs("\n\n# faults: from s, to s, row\n", out);
+    for (size_t i = 0; i < plot->band_count; i++)
+        fprintf(out, "%.9f %.9f\n", plot_seconds(plot->bands[i].begin_ns),
+                plot_seconds(plot->bands[i].end_ns));
+    fputs("\n\n# faults: from s, to s, row, top within the row\n", out);
     fault_data(plot, false, out);
-    fputs("\n\n# their names: s, row, 0: begins there or 1: ends there, words\n", out);
+    fputs("\n\n# their names: s, row, words\n", out);
     fault_data(plot, true, out);
 }

@@ -9,6 +9,20 @@
 /* At most this many nodes have a lane; those with the most changes. */
 enum { PLOT_LANES_MAX = 12 };
 
+/* Where a bar's label goes in the row that they share. */
+struct bar_label {
+    enum { LABEL_NOWHERE, LABEL_INSIDE, LABEL_AFTER, LABEL_BEFORE, LABEL_ABOVE } side;
+    double left, right; /* pixel columns */
+};
+/* A range of pixel columns. */
+struct pixel_range {
+    double from, to;
+};
+/* Places a label within `room`: inside its bar if that is wide enough, else after it, else before
+ * it. Otherwise the label goes above the bar, which must then be drawn thin. */
+struct bar_label place_bar_label(const char *words, struct pixel_range bar,
+                                 struct pixel_range room);
+
 struct plot {
     const struct report *report;
     uint32_t lanes[PLOT_LANES_MAX];
@@ -22,12 +36,15 @@ struct plot {
     uint32_t looks; /* those that are drawn, a bit each */
     struct plot_fault {
         uint64_t begin_ns, end_ns;
-        uint32_t row;      /* above the lanes, 0 the highest */
-        uint64_t label_ns; /* where its label begins or, if `leftward`, ends */
-        bool leftward;
+        uint32_t row; /* above the lanes, 0 the highest */
         const char *label;
+        struct bar_label place;
     } * faults;
     size_t fault_count;
+    struct plot_band { /* a period in which some fault is in force */
+        uint64_t begin_ns, end_ns;
+    } * bands;
+    size_t band_count;
     uint32_t rows;
     bool named;                   /* every fault has its label, else `summary` names them all */
     struct text summary;          /* "46 actions of the plan: 9 crash, ..." */
@@ -47,8 +64,8 @@ void plot_close(struct plot *plot);
  * labels of the faults. */
 void plot_data(const struct plot *plot, FILE *out);
 
-/* The time axis, in pixels of the PNG, and the width of a letter in labels. */
-enum { PLOT_LEFT = 110, PLOT_RIGHT = 980, PLOT_LETTER = 7 };
+/* The time axis, in pixels of the PNG. */
+enum { PLOT_LEFT = 110, PLOT_RIGHT = 980 };
 
 /* Blocks of the data, counted by gnuplot from 0: the looks, then these. */
 enum {

@@ -113,6 +113,18 @@ struct led compute_led_partitions(const struct run *run, const struct strip *str
     return led;
 }
 
+double led_bar_height(const struct led *led, const struct led_stretch *stretch)
+{
+    return .85 * stretch->partitions / led->most;
+}
+
+double led_count_height(const struct led *led, const struct led_stretch *stretch)
+{
+    const double count = .5; /* the height of the digits, with some space around them */
+    double bar = led_bar_height(led, stretch);
+    return bar >= count ? bar / 2 : bar + count * .54;
+}
+
 void free_led_partitions(struct led *led)
 {
     free(led->stretches);

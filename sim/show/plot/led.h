@@ -7,6 +7,7 @@
 #include "sim/observe/timeline/strip.h"
 
 enum { LED_LANES_MAX = 12 };
+enum { LED_LANE_PIXELS = 28 }; /* the least height that has room for a count above a low bar */
 
 /* How many partitions each broker led, over time. */
 struct led {
@@ -27,6 +28,11 @@ struct led {
  * result is empty if the run has no topics. */
 struct led compute_led_partitions(const struct run *run, const struct strip *strip,
                                   uint32_t lanes_max);
+/* Returns the height of a period's bar, as a share of its lane. */
+double led_bar_height(const struct led *led, const struct led_stretch *stretch);
+/* Returns the height of the middle of a period's count, as a share of its lane. The count is inside
+ * the bar if it fits, and otherwise above it. */
+double led_count_height(const struct led *led, const struct led_stretch *stretch);
 void free_led_partitions(struct led *led);
 
 #endif

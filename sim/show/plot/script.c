@@ -1,6 +1,8 @@
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
+#include "sim/show/gnuplot/labels.h"
 #include "sim/show/lanes.h"
 #include "sim/show/names.h"
 #include "sim/show/plot/data.h"
@@ -17,12 +19,12 @@ enum {
     SUBTITLE_ROW = 20,
     HEAD = 68, /* without the subtitle */
     LINE = 22,
-    FOCUS = 34,
+    FOCUS_BAR = 12, /* below the words of the focus */
     LANE = 40,
     GAP = 12,
     HEADING = 22, /* above a panel of partitions */
     GAUGE = HEADING + 38,
-    LED_LANE = 22,
+    LED_LANE = LED_LANE_PIXELS,
     BROKERS_LANE = 22, /* in place of LANE, where partitions need the room */
     TERMS = 90,
     AXIS = 64,
@@ -32,7 +34,7 @@ enum {
 };
 
 enum { TITLE_COLUMNS = 80, COMMAND_COLUMNS = 130, NAME_COLUMNS = 9 };
-enum { SUBTITLE_COLUMNS = 130 }; /* a longer line would leave the picture */
+enum { TEXT_COLUMNS = 600 }; /* of a verdict or the focus, in all their lines */
 
 #define FAULT_COLOUR "#d55e00"
 #define FAULT_FILLING "solid 0.28"
@@ -55,22 +57,40 @@ struct sheet {
 /* ---- places and words ---- */
 
 /* gnuplot counts from the bottom of the page, which is 1 high. */
-static double across(uint32_t x)
+static double across(double x)
 {
-    return (double)x / WIDTH;
+    return x / WIDTH;
 }
 
-static double above(const struct sheet *sheet, uint32_t y)
+static double above(const struct sheet *sheet, double y)
 {
-    return 1 - (double)y / sheet->end;
+    return 1 - y / sheet->end;
 }
 
 /* Words on the page; `how`: alignment, font, colour. */
-static void put(const struct sheet *sheet, uint32_t x, uint32_t y, const char *words,
-                const char *how)
+static void put(const struct sheet *sheet, double x, double y, const char *words, const char *how)
 {
     fprintf(sheet->out, "set label %s at screen %.4f, screen %.4f %s\n", draw_quoted(words),
             across(x), above(sheet, y), how);
+}
+
+static struct strs wrapped(const char *words, double width)
+{
+    struct text clipped = {0};
+    draw_clipped(words, TEXT_COLUMNS, &clipped);
+    return label_lines(str_take(&clipped), LABEL_POINTS, width);
+}
+
+/* Writes a node's name left of its lane, shortened so that it clears the lanes' caption. */
+static void put_node_name(const struct sheet *sheet, uint32_t node, double y)
+{
+    enum { POINTS = 11, RIGHT = PLOT_LEFT - 8 };
+    const struct scenario *scenario = sheet->plot->report->run->scenario;
+    uint32_t columns = NAME_COLUMNS;
+    while (label_width(short_node_name(scenario, node, columns).text, POINTS) > RIGHT - MARGIN - 4)
+        columns--;
+    put(sheet, RIGHT, y, short_node_name(scenario, node, columns).text,
+        str("right font ',%d'", POINTS));
 }
 
 /* The next diagram lies between these heights. */
@@ -99,8 +119,8 @@ static const char *filling(const struct look_style *style)
 
 /* ---- its parts, from top to bottom ---- */
 
-/* The verdict, then the harms, in one or two lines. A brief plot has none, because it stands
- * below the verdict of a page. */
+/* The verdict, then the harms, in as many lines as they need. A brief plot has none, because it
+ * stands below the verdict of a page. */
 static struct strs subtitle_lines(const struct report *report)
 {
     const struct run *run = report->run;
@@ -110,12 +130,7 @@ static struct strs subtitle_lines(const struct report *report)
     const char *all =
         caption_with_short_names(run->scenario, JOIN("; ", judgement_line(&judgement),
                                                      strs_join(run_further_harms(run), "; ")));
-    size_t end = text_fitting(all, SUBTITLE_COLUMNS);
-    while (all[end] && all[end - 1] != ' ')
-        end--;
-    struct text rest = {0};
-    draw_clipped(all + end, SUBTITLE_COLUMNS, &rest);
-    return STRS(str("%.*s", (int)end, all), str_take(&rest));
+    return wrapped(all, PLOT_RIGHT - MARGIN);
 }
 
 static void subtitle(const struct sheet *sheet)
@@ -146,18 +161,9 @@ static void title(const struct sheet *sheet)
             IF(scenario->elector, ", elector %s", str_escaped(scenario->elector->name)));
     const char *all =
         str("%s, %s events, trace %016" PRIx64, needed, str_count(run->events), run->trace_hash);
-    put(sheet, MARGIN, sheet->head - SUBTITLE_ROW, strlen(all) > SUBTITLE_COLUMNS ? needed : all,
+    put(sheet, MARGIN, sheet->head - SUBTITLE_ROW,
+        label_width(all, LABEL_POINTS) > PLOT_RIGHT - MARGIN ? needed : all,
         "left font ',10' tc rgb '" GREY "'");
-}
-
-static bool any_label(const struct plot *plot, bool leftward)
-{
-    if (!plot->named)
-        return !leftward;
-    for (size_t i = 0; i < plot->fault_count; i++)
-        if (plot->faults[i].leftward == leftward)
-            return true;
-    return false;
 }
 
 static void faults(const struct sheet *sheet)
@@ -173,26 +179,13 @@ static void faults(const struct sheet *sheet)
               "s'\n",
               sheet->out);
     fprintf(sheet->out,
-            "plot data index %d using 1:3:1:2:($3+0.08):($3+0.92) with boxxyerror lc rgb "
+            "plot data index %d using 1:3:1:2:($3+$4):($3+0.92) with boxxyerror lc rgb "
             "'" FAULT_COLOUR "' fs " FAULT_FILLING " border lc rgb '" FAULT_COLOUR "'",
             BLOCK_BARS);
-    for (int leftward = 0; leftward <= 1; leftward++)
-        if (any_label(plot, leftward))
-            fprintf(sheet->out,
-                    ", \\\n     data index %d using ($3==%d?$1:NaN):($2+0.5):4 with labels %s "
-                    "offset %s,0 font ',10'",
-                    BLOCK_LABELS, leftward, leftward ? "right" : "left", leftward ? "-0.5" : "0.5");
+    fprintf(sheet->out, ", \\\n     data index %d using 1:2:3 with labels left font ',10'",
+            BLOCK_LABELS);
     fputs("\nunset label\n", sheet->out);
 }
-
-static uint32_t pixel_at(const struct sheet *sheet, uint64_t at_ns)
-{
-    return (uint32_t)plot_column(sheet->plot, at_ns);
-}
-
-struct pixel_box {
-    uint32_t left, top, right, bottom;
-};
 
 static void put_box(const struct sheet *sheet, struct pixel_box box, const char *colour)
 {
@@ -203,47 +196,62 @@ static void put_box(const struct sheet *sheet, struct pixel_box box, const char 
             colour);
 }
 
+static struct strs focus_lines(const struct plot *plot)
+{
+    if (!plot->focus.words)
+        return (struct strs){0};
+    return wrapped(caption_with_short_names(plot->report->run->scenario, plot->focus.words),
+                   PLOT_RIGHT - PLOT_LEFT);
+}
+
+static uint32_t focus_height(const struct plot *plot)
+{
+    uint32_t lines = (uint32_t)focus_lines(plot).count;
+    return lines ? lines * LINE + FOCUS_BAR : 0;
+}
+
 /* Marks the period that decided the verdict. */
 static void draw_focus(const struct sheet *sheet)
 {
     const struct focus *focus = &sheet->plot->focus;
-    if (!focus->words)
+    struct strs lines = focus_lines(sheet->plot);
+    if (!lines.count)
         return;
-    struct text clipped = {0};
-    draw_clipped(caption_with_short_names(sheet->plot->report->run->scenario, focus->words),
-                 SUBTITLE_COLUMNS, &clipped);
-    const char *words = str_take(&clipped);
-    uint32_t from = pixel_at(sheet, focus->from_ns), y = sheet->symptoms;
-    bool fits = from + PLOT_LETTER * text_width(words) <= PLOT_RIGHT;
-    put(sheet, fits ? from : PLOT_RIGHT, y + LINE / 2, words,
-        str("%s font ',10' tc rgb '#b3261e'", fits ? "left" : "right"));
-    struct pixel_box bar = {from - 1, y + LINE, pixel_at(sheet, focus->to_ns) + 2, y + FOCUS - 5};
-    put_box(sheet, bar, "#b3261e");
+    double from = plot_column(sheet->plot, focus->from_ns), left = from, y = sheet->symptoms;
+    for (size_t i = 0; i < lines.count; i++)
+        left = fmin(left, PLOT_RIGHT - label_width(lines.items[i], LABEL_POINTS));
+    for (size_t i = 0; i < lines.count; i++, y += LINE)
+        put(sheet, left, y + LINE / 2.0, lines.items[i], "left font ',10' tc rgb '#b3261e'");
+    double to = plot_column(sheet->plot, focus->to_ns);
+    put_box(sheet, (struct pixel_box){from - 1, y, to + 2, y + FOCUS_BAR - 5}, "#b3261e");
 }
 
 /* Draws one row of waits, outages or events. A label is omitted if it would reach another shape. */
 static void draw_symptom_row(const struct sheet *sheet, const struct symptom *row, size_t count,
                              uint32_t y)
 {
-    uint32_t drawn_to = 0, taken_to = PLOT_LEFT;
-    put(sheet, PLOT_LEFT - 8, y + LINE / 2, symptom_row_name(row->kind), "right font ',10'");
+    const struct plot *plot = sheet->plot;
+    double drawn_to = 0, taken_to = PLOT_LEFT;
+    put(sheet, PLOT_LEFT - 8, y + LINE / 2.0, symptom_row_name(row->kind), "right font ',10'");
     for (size_t i = 0; i < count; i++) {
-        uint32_t from = pixel_at(sheet, row[i].from_ns), to = pixel_at(sheet, row[i].to_ns) + 2;
-        uint32_t next = i + 1 < count ? pixel_at(sheet, row[i + 1].from_ns) : WIDTH;
-        const char *words =
-            caption_with_short_names(sheet->plot->report->run->scenario, row[i].words);
-        uint32_t width = PLOT_LETTER * (uint32_t)(text_width(words) + 1);
-        if (to > drawn_to)
-            put_box(sheet, (struct pixel_box){from, y + 2, to, y + LINE - 2},
-                    to - from > 4 ? "#f5d69f" : "#a63c00");
-        drawn_to = to;
-        if (from + width <= next) {
-            put(sheet, from + 6, y + LINE / 2, words, "left front font ',10'");
-            taken_to = from + width;
-        } else if (i + 1 == count && taken_to + width <= from) {
-            put(sheet, from - 4, y + LINE / 2, words, "right front font ',10'");
-        }
-        taken_to = (uint32_t)max_u64(taken_to, to);
+        struct pixel_range bar = {floor(plot_column(plot, row[i].from_ns)),
+                                  floor(plot_column(plot, row[i].to_ns)) + 2};
+        double next = i + 1 < count ? floor(plot_column(plot, row[i + 1].from_ns)) : WIDTH;
+        if (bar.to <= drawn_to)
+            continue;
+        const char *words = caption_with_short_names(plot->report->run->scenario, row[i].words);
+        struct bar_label label = place_bar_label(
+            words, (struct pixel_range){fmax(bar.from, drawn_to), fmin(bar.to, next)},
+            (struct pixel_range){taken_to, next});
+        bool thin = label.side == LABEL_ABOVE;
+        put_box(sheet,
+                (struct pixel_box){bar.from, y + (thin ? LINE - 5 : 2), bar.to,
+                                   y + LINE - (thin ? 1 : 2)},
+                bar.to - bar.from > 4 ? "#f5d69f" : "#a63c00");
+        if (label.side != LABEL_NOWHERE)
+            put(sheet, label.left, y + LINE / 2.0 - (thin ? 2 : 0), words, "left front font ',10'");
+        drawn_to = bar.to;
+        taken_to = fmax(bar.to, label.side == LABEL_NOWHERE ? taken_to : label.right);
     }
 }
 
@@ -258,7 +266,7 @@ static size_t symptom_row_end(const struct symptoms *all, size_t first)
 static void draw_symptoms(const struct sheet *sheet)
 {
     const struct symptoms *all = &sheet->plot->symptoms;
-    uint32_t y = sheet->symptoms + (sheet->plot->focus.words ? FOCUS : 0);
+    uint32_t y = sheet->symptoms + focus_height(sheet->plot);
     for (size_t first = 0, end; first < all->count; first = end, y += LINE) {
         end = symptom_row_end(all, first);
         draw_symptom_row(sheet, &all->items[first], end - first, y);
@@ -267,7 +275,7 @@ static void draw_symptoms(const struct sheet *sheet)
 
 static uint32_t symptoms_height(const struct plot *plot)
 {
-    uint32_t height = plot->focus.words ? FOCUS : 0;
+    uint32_t height = focus_height(plot);
     for (size_t i = 0; i < plot->symptoms.count; i = symptom_row_end(&plot->symptoms, i))
         height += LINE;
     return height;
@@ -282,11 +290,13 @@ static void lanes(const struct sheet *sheet)
         str("%s%s", scenario->layout.partition_count ? "role in the quorum" : "node",
             IF(plot->lane_count < scenario->node_count, " (the %u of %u with the most changes)",
                plot->lane_count, scenario->node_count));
-    put(sheet, MARGIN - 4, (sheet->lanes + sheet->terms - GAP) / 2, caption,
+    if (label_width(caption, LABEL_POINTS) > sheet->terms - GAP - sheet->lanes &&
+        plot->lane_count == scenario->node_count)
+        caption = "role";
+    put(sheet, MARGIN - 4, (sheet->lanes + sheet->terms - GAP) / 2.0, caption,
         "center rotate font ',10'");
     for (uint32_t i = 0; i < plot->lane_count; i++)
-        put(sheet, PLOT_LEFT - 8, sheet->lanes + i * sheet->lane + sheet->lane / 2,
-            short_node_name(scenario, plot->lanes[i], NAME_COLUMNS).text, "right font ',11'");
+        put_node_name(sheet, plot->lanes[i], sheet->lanes + (i + .5) * sheet->lane);
     const char *top = str("%u.5", plot->lane_count);
     fprintf(sheet->out, "set yrange [0.5:%s]\nunset ytics\n", top);
     begin_plot(sheet, "0.5", top);
@@ -317,7 +327,7 @@ static void gauges(const struct sheet *sheet)
         if (!most)
             continue;
         begin_panel(sheet, y + HEADING, y + GAUGE - GAP / 2);
-        put(sheet, PLOT_LEFT, y + HEADING / 2, str("%s (partitions)", isr_gauge_words(gauge)),
+        put(sheet, PLOT_LEFT, y + HEADING / 2.0, str("%s (partitions)", isr_gauge_words(gauge)),
             "left front font ',10'");
         const char *top = str("%.2f", most * 1.1);
         fprintf(sheet->out,
@@ -334,28 +344,52 @@ static void gauges(const struct sheet *sheet)
     }
 }
 
+/* Writes the count of a broker's period as far left as it can stand clear of the faults' edges. */
+static void put_led_count(const struct sheet *sheet, const struct led_stretch *stretch)
+{
+    enum { PADDING = 4 };
+    const struct plot *plot = sheet->plot;
+    const char *count = str("%u", stretch->partitions);
+    double height = led_count_height(&plot->led, stretch);
+    double width = label_width(count, LABEL_POINTS) + 2 * PADDING;
+    double left = plot_column(plot, stretch->from_ns);
+    bool is_above = height > led_bar_height(&plot->led, stretch);
+    for (size_t i = 0; is_above && i < plot->band_count; i++) {
+        double edges[] = {plot_column(plot, plot->bands[i].begin_ns),
+                          plot_column(plot, plot->bands[i].end_ns)};
+        for (size_t k = 0; k < countof(edges); k++)
+            left = edges[k] > left && edges[k] < left + width ? edges[k] : left;
+    }
+    if (left + width > plot_column(plot, stretch->to_ns))
+        return;
+    label_write(&(struct label_sheet){.out = sheet->out, .width = WIDTH, .height = sheet->end},
+                (struct pixel){left + PADDING,
+                               sheet->led + HEADING + (stretch->lane + 1 - height) * LED_LANE},
+                (struct label){count, "#000000", LABEL_POINTS, .backed = is_above});
+}
+
 /* A lane for each broker, whose bar is as high as the number of partitions that it leads. */
 static void brokers(const struct sheet *sheet)
 {
     const struct led *led = &sheet->plot->led;
-    const struct scenario *scenario = sheet->plot->report->run->scenario;
     uint32_t top = sheet->led + HEADING;
     if (!led->count)
         return;
     begin_panel(sheet, top, top + led->lane_count * LED_LANE);
     const char *words = str("led by each broker, unless it is paused or blocked (partitions)%s",
                             IF(led->omitted, ", %u with fewer changes omitted", led->omitted));
-    put(sheet, PLOT_LEFT, sheet->led + HEADING / 2, words, "left font ',10'");
+    put(sheet, PLOT_LEFT, sheet->led + HEADING / 2.0, words, "left font ',10'");
     for (uint32_t i = 0; i < led->lane_count; i++)
-        put(sheet, PLOT_LEFT - 8, top + i * LED_LANE + LED_LANE / 2,
-            short_node_name(scenario, led->brokers[i], NAME_COLUMNS).text, "right font ',11'");
+        put_node_name(sheet, led->brokers[i], top + (i + .5) * LED_LANE);
+    for (size_t i = 0; i < led->count; i++)
+        if (led->stretches[i].labelled)
+            put_led_count(sheet, &led->stretches[i]);
     fprintf(sheet->out, "set yrange [%u:0]\nunset ytics\n", led->lane_count);
     begin_plot(sheet, "0", str("%u", led->lane_count));
     fprintf(sheet->out,
             "data index %d using 1:3:1:2:($3+1):($3+1-0.85*$4/%u) with boxxyerror lc rgb '#8fd3bf' "
-            "fs solid noborder, \\\n     data index %d using 1:($3+0.55):($5>0?strcol(4):'') "
-            "with labels left offset 0.3,0 font ',10'\nunset label\n",
-            BLOCK_LED, led->most, BLOCK_LED);
+            "fs solid noborder\nunset label\nunset object\n",
+            BLOCK_LED, led->most);
 }
 
 static uint64_t highest_term(const struct plot *plot)
@@ -376,7 +410,7 @@ static void terms(const struct sheet *sheet)
 {
     uint64_t highest = highest_term(sheet->plot);
     begin_panel(sheet, sheet->terms, sheet->terms + TERMS);
-    put(sheet, MARGIN - 4, sheet->terms + TERMS / 2,
+    put(sheet, MARGIN - 4, sheet->terms + TERMS / 2.0,
         scenario_is_kraft(sheet->plot->report->run->scenario) ? "highest epoch" : "highest term",
         "center rotate font ',10'");
     const char *top = str("%.3f", (double)(highest ? highest : 1) * 1.12);
@@ -435,7 +469,7 @@ static uint32_t legend(const struct sheet *sheet, bool draw)
     struct entry entries[countof(order) + 1];
     uint32_t count = legend_entries(sheet->plot, entries), rows = count > 0;
     for (uint32_t i = 0, x = MARGIN; i < count; i++) {
-        uint32_t width = SWATCH + 6 + PLOT_LETTER * (uint32_t)strlen(entries[i].name) + 18;
+        uint32_t width = SWATCH + 6 + (uint32_t)label_width(entries[i].name, LABEL_POINTS) + 18;
         if (x > MARGIN && x + width > PLOT_RIGHT) {
             x = MARGIN;
             rows++;

@@ -137,7 +137,6 @@ void chart_both_amounts(const struct result_summary *summary, const char *const 
     diagram->x = (struct axis){.label = summary->unit, .time = summary->is_time};
     diagram->y = (struct axis){.label = "", .lanes = true, .to = 2};
     diagram->height = 2 * LANE_PIXELS;
-    text_add(&diagram->y.ticks, "'' 0");
     for (uint32_t side = 0; side < 2; side++)
         bar_add(diagram, 2 - side, summary->values[side], (enum colour)side,
                 str("%s: %s", names[side], summary->texts[side]));

@@ -68,7 +68,6 @@ static struct diagram build_objective_chart(const struct charted_configurations 
                               .height = (uint32_t)(configurations->count * lane * LANE_PIXELS)};
     text_add(&diagram.title, "%s", objective_name_text(wanted));
     text_add(&diagram.note, "%s per setting", str_counted(configurations->answers[0]->runs, "run"));
-    text_add(&diagram.y.ticks, "'' 0");
     for (uint32_t i = 0; i < configurations->count; i++) {
         const struct objective_answer *answer =
             find_matching_objective(configurations->answers[i], wanted);

@@ -341,7 +341,6 @@ static void fill_lane_chart(struct canvas *canvas, const struct metric_series *m
     diagram->height = rows * (two_lines ? TALL_LANE_PIXELS : LANE_PIXELS);
     diagram->x = make_metric_axis_and_notes(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TAIL);
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
-    text_add(&diagram->y.ticks, "'' 0");
     for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++) {
         add_bars(canvas, metric, statistic, false);
         add_bars(canvas, metric, statistic, true);

@@ -42,13 +42,7 @@ void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *
 /* Appends the JSON that sim/show/pages/report/page.js needs to locate the dots. */
 static void add_scatter_json(const struct scatter *scatter, struct text *html)
 {
-    text_add(html, "{\"panels\":[");
-    for (int narrow = 0; narrow < 2; narrow++) {
-        struct panel panel = diagram_panel(narrow);
-        text_add(html, "%s[%u,%u,%u,%u]", narrow ? "," : "", panel.left, panel.width, panel.foot,
-                 panel.height);
-    }
-    text_add(html, "],\"x\":[%.17g,%.17g],\"y\":[%.7g,%.7g],\"log\":%d,\"runs\":[", scatter->x.from,
+    text_add(html, "{\"x\":[%.17g,%.17g],\"y\":[%.7g,%.7g],\"log\":%d,\"runs\":[", scatter->x.from,
              scatter->x.to, scatter->y.from, scatter->y.to, scatter->y.log);
     for (size_t i = 0; i < scatter->count; i++)
         text_add(html, "%s[\"%" PRIu64 "\",%.7g]", i ? "," : "", scatter->dots[i].seed,

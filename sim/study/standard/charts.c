@@ -49,7 +49,6 @@ static struct diagram new_fault_diagram(const struct standard *standard, struct 
     uint32_t lanes = count_lanes(standard, standard->end);
     struct diagram diagram = {
         .x = x, .y = {.label = "", .lanes = true, .to = lanes}, .height = lanes * LANE_PIXELS};
-    text_add(&diagram.y.ticks, "'' 0");
     text_add(&diagram.note, "%s; faults last %s", standard->cluster->preset->name,
              str_span(STANDARD_FAULT_NS));
     return diagram;

@@ -53,13 +53,13 @@ static void add_round_ticks(struct axis *axis)
         double span = axis->to - axis->from, step = pow(10, floor(log10(span / 2)));
         step *= span > 12 * step ? 5 : span > 6 * step ? 2 : 1;
         for (int i = (int)ceil(axis->from / step); i * step <= axis->to; i++)
-            text_add(&axis->ticks, "%s%.7g", axis->ticks.count ? ", " : "", i * step);
+            axis_add_named_tick(axis, i * step, str("%.7g", i * step));
         return;
     }
     for (double unit = 0.01; unit < axis->to; unit *= 10)
         for (size_t i = 0; i < countof(steps); i++)
             if (unit * steps[i] >= axis->from && unit * steps[i] <= axis->to)
-                text_add(&axis->ticks, "%s%.7g", axis->ticks.count ? ", " : "", unit * steps[i]);
+                axis_add_named_tick(axis, unit * steps[i], str("%.7g", unit * steps[i]));
 }
 
 static void open_timeouts(struct axis *axis, const struct tune *tune)
@@ -166,8 +166,7 @@ static void open_trade_off(struct diagram *diagram, const struct tune *tune)
     diagram->y.from = pow(10, low) / 2;
     diagram->y.to = pow(10, high) * 2;
     for (int power = low; power <= high; power += 1 + (high - low) / TICKS_MAX)
-        text_add(&diagram->y.ticks, "%s'%g' %g", power > low ? ", " : "", pow(10, power),
-                 pow(10, power));
+        axis_add_named_tick(&diagram->y, pow(10, power), str("%g", pow(10, power)));
 }
 
 static enum drawn draw_unplanned(const struct tune *tune, const char *folder, const char *name,

@@ -1,12 +1,18 @@
 /* Makes the charts and tables of report pages interactive. The pages can also be read without this script. */
 'use strict';
 
+const metadataLines = svg => svg.querySelector('metadata')?.textContent.split('\n') ?? [];
+
+/* Returns the left margin, width, bottom margin and height of a chart's plot area, in pixels of the window. */
+const plotArea = svg =>
+  metadataLines(svg)[0].split(' ').map(size => size * svg.getBoundingClientRect().width / svg.viewBox.baseVal.width);
+
 /* Make each scatter plot of runs interactive; gnuplot has already drawn the dots. The pointer or the arrow keys select
  * a run. A click or Enter opens that run's page or, if it has none, copies the command that plots the run. */
 for (const box of document.querySelectorAll('.scatter')) {
   const figure = box.querySelector('figure'), cursor = box.querySelector('.cursor');
   const status = box.querySelector('[role=status]'), command = box.querySelector('code');
-  const {panels, x, y, log, runs: rows} = JSON.parse(box.dataset.chart);
+  const {x, y, log, runs: rows} = JSON.parse(box.dataset.chart);
   const pages = new Map([...box.querySelectorAll('a')].map(link => [link.textContent.split(' ')[1], link]));
   const fractionOfRange = (value, [from, to]) => (value - from) / (to - from);
   const scale = log ? Math.log : value => value;
@@ -17,10 +23,8 @@ for (const box of document.querySelectorAll('.scatter')) {
 
   /* Returns a function that maps a run to its window coordinates in the chart layout that is currently visible. */
   function runToPixels() {
-    const layouts = [...figure.querySelectorAll('svg')];
-    const shown = layouts.findIndex(svg => svg.getBoundingClientRect().width > 0);
-    const {left, bottom, width} = layouts[shown].getBoundingClientRect();
-    const [margin, across, foot, up] = panels[shown].map(size => size * width / layouts[shown].viewBox.baseVal.width);
+    const svg = [...figure.querySelectorAll('svg')].find(layout => layout.getBoundingClientRect().width > 0);
+    const {left, bottom} = svg.getBoundingClientRect(), [margin, across, foot, up] = plotArea(svg);
     return run => [left + margin + run.x * across, bottom - foot - run.y * up];
   }
 
@@ -80,10 +84,9 @@ for (const box of document.querySelectorAll('.scatter')) {
   });
 }
 
-/* On each line chart, mark and label the point nearest the pointer. Each SVG's <metadata> gives the position of its
- * plot area. The first SVG's <metadata> also lists the points (see sim/show/gnuplot/values.c). */
+/* On each line chart, mark and label the point nearest the pointer. The first SVG's <metadata> lists the
+ * points (see sim/show/gnuplot/values.c). */
 for (const figure of document.querySelectorAll('figure:not(.scatter *)')) {
-  const metadataLines = svg => svg.querySelector('metadata')?.textContent.split('\n') ?? [];
   const points = metadataLines(figure.querySelector('svg')).slice(1).map(line => /^(\S+) (\S+) (.*)/.exec(line).slice(1));
   if (!points.length) continue;
   const [cursor, tip] = ['cursor', 'tip'].map(className =>
@@ -91,8 +94,8 @@ for (const figure of document.querySelectorAll('figure:not(.scatter *)')) {
   tip.setAttribute('role', 'tooltip');
 
   function showNearestPoint({currentTarget: svg, clientX, clientY}) {
-    const {left, bottom, width} = svg.getBoundingClientRect(), origin = figure.getBoundingClientRect();
-    const [margin, across, foot, up] = metadataLines(svg)[0].split(' ').map(size => size * width / svg.viewBox.baseVal.width);
+    const {left, bottom} = svg.getBoundingClientRect(), origin = figure.getBoundingClientRect();
+    const [margin, across, foot, up] = plotArea(svg);
     const distance = ([x, y]) => Math.hypot(x - clientX, y - clientY);
     const [x, y, words] = points.map(([x, y, words]) => [left + margin + x * across, bottom - foot - y * up, words])
       .reduce((best, point) => distance(point) < distance(best) ? point : best);

@@ -18,18 +18,18 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
                bottom = led->lane_count - stretch->lane - 1;
         series_add_row(boxes,
                        (double[]){from, value_ms(stretch->to_ns).number, bottom,
-                                  bottom + .85 * stretch->partitions / led->most},
+                                  bottom + led_bar_height(led, stretch)},
                        4);
         if (stretch->labelled)
-            text_add(&counts, "%.10g %.2f \"%u\"\n", from, bottom + .45, stretch->partitions);
+            text_add(&counts, "%.10g %.2f \"%u\"\n", from, bottom + led_count_height(led, stretch),
+                     stretch->partitions);
     }
     if (counts.count)
         diagram_add(diagram, SERIES_WORDS, BLACK, NULL)->data = counts;
     for (uint32_t i = 0; i < led->lane_count; i++) {
         struct short_text name =
             short_node_name(&study->own.scenario, led->brokers[i], NAME_COLUMNS);
-        text_add(&diagram->y.ticks, "%s%s %.2f", i ? ", " : "", draw_quoted(name.text),
-                 led->lane_count - i - .55);
+        axis_add_named_tick(&diagram->y, led->lane_count - i - .55, name.text);
     }
 }
 
@@ -46,6 +46,8 @@ static void fill_partitions_per_broker_chart(const struct study *study, struct d
                                    .to = value_ms(study->worst->simulated_ns).number};
         diagram->y = (struct axis){
             .label = "partitions led by each broker (count)", .lanes = true, .to = led.lane_count};
+        diagram->height =
+            (uint32_t)max_u64(diagram_panel(false).height, led.lane_count * LED_LANE_PIXELS);
         chart_faults(study, diagram);
         add_broker_lanes(study, &led, diagram);
     }

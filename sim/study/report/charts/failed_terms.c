@@ -47,7 +47,6 @@ static void fill_failed_terms_chart(const struct study *study, struct diagram *d
                                .whole = true,
                                .to = (double)reasons[0].count * 1.05};
     diagram->y = (struct axis){.label = "reason", .lanes = true, .to = count};
-    text_add(&diagram->y.ticks, "'' 0");
 }
 
 const struct chart chart_failed_terms = {

@@ -91,9 +91,9 @@ static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t 
                            4);
         }
     }
-    text_add(&diagram->x.ticks, "'0' 0");
+    axis_add_named_tick(&diagram->x, 0, "0");
     for (uint32_t i = 0; i < count; i++)
-        text_add(&diagram->x.ticks, ", '%s' %u", str_number(bars[i].to / 10.0, 1), i + 1);
+        axis_add_named_tick(&diagram->x, i + 1, str_number(bars[i].to / 10.0, 1));
     diagram->x.to = count;
 }
 

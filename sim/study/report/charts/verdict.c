@@ -179,7 +179,6 @@ static void add_bar(const struct study *study, const struct charted *subject,
     const char *words = subject->value_text;
     diagram->height = HEIGHT;
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 99, .to = 100};
-    text_add(&diagram->y.ticks, "'' 99");
     if (words) {
         diagram->x = (struct axis){.label = "value", .time = subject->limits->bounds[0].time};
         add_limits(subject, NULL, diagram);
