@@ -227,6 +227,11 @@ struct node_numbers *guard_machines(struct guard *guard)
     return &guard->machines;
 }
 
+bool guard_call_gave_up(const struct guard *guard)
+{
+    return guard->why == SIGABRT || guard->why == EXITED;
+}
+
 /* Returns why the call into user code was aborted, such as "called exit()". The text is stored in
  * guard->words. */
 static const char *describe_failure(struct guard *guard)

@@ -53,5 +53,7 @@ struct node_numbers *guard_machines(struct guard *guard);
 /* Use this instead of fork() in raftsim's own code. During a guarded call, a plain fork() would be
  * reported as a bug in the user's library. */
 pid_t guard_fork(void);
+/* After a call that did not return: true if it aborted or exited, rather than crashed or hung. */
+bool guard_call_gave_up(const struct guard *guard);
 
 #endif

@@ -22,6 +22,7 @@ enum {
     STEP_ENTRIES_MAX = 1 << 20, /* entries that one call may append */
     STEP_LINES_MAX = 1 << 20,   /* bytes that one step may log; further lines are dropped */
     LINE_BYTES_MAX = 256,       /* bytes per log line; raftsim prints fewer */
+    MESSAGE_BYTES_MAX = 1024,   /* bytes of the message with which a library fails */
     SAME_TIME_MAX = 100000      /* steps of one kind at one instant; more means a loop */
 };
 
@@ -106,6 +107,7 @@ struct library_node {
     struct campaign_request campaign_request;
     struct raft_set prevote_asked; /* the nodes that it has asked in its current pre-vote */
     bool failed;
+    char message[MESSAGE_BYTES_MAX]; /* see host_failure_message */
     /* called with `failure_context` when the node fails; may be NULL */
     void (*on_failure)(void *context);
     void *failure_context;
@@ -315,6 +317,13 @@ static void host_fail_at_library_request(void *sim, const char *why)
         return;
     fail_node(node, "%s%s", gave_up, why);
     mark_quoted_text(node->output, strlen(gave_up));
+    snprintf(node->message, sizeof node->message, "%s", why);
+}
+
+const char *host_failure_message(const void *sim)
+{
+    const struct library_node *node = sim;
+    return node->failed ? node->message : NULL;
 }
 
 void host_mark_failed(void *sim, const char *what)
@@ -1087,6 +1096,9 @@ static void step_node(void *self, const struct raft_input *input, struct raft_ou
             node->failed = false;
             fail_node(node, "%s", ended);
             node->instance = NULL;
+            snprintf(node->message, sizeof node->message, "%s",
+                     guard_call_gave_up(node->guard) ? guard_last_output(node->guard, node->call)
+                                                     : "");
         }
         check_reported_state(node);
         check_for_loop(node);

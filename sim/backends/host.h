@@ -16,5 +16,8 @@ const struct raftsim_library *host_library(const void *sim);
 void host_mark_failed(void *sim, const char *what);
 /* Calls `failed(context)` when the node fails for any reason, including a hang. */
 void host_set_failure_callback(void *sim, void (*failed)(void *context), void *context);
+/* Returns the message with which the node's library gave up: the argument of `fail`, or its last
+ * output before it aborted or exited. That is "" if it has none, and NULL if it has not failed. */
+const char *host_failure_message(const void *sim);
 
 #endif

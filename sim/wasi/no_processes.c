@@ -3,6 +3,7 @@
  * program. */
 #include "sim/backends/elector_program.h"
 #include "sim/backends/guard.h"
+#include "sim/backends/host.h"
 #include "sim/backends/library.h"
 #include "sim/base/system.h"
 #include "sim/show/gnuplot/process.h"
@@ -77,6 +78,12 @@ void library_unload_all(void)
 void library_take_last_output(struct last_output *output)
 {
     (void)output;
+}
+
+const char *host_failure_message(const void *sim)
+{
+    (void)sim;
+    return NULL;
 }
 
 void guard_try_run_in_fork(void (*run)(void *context), void *context)

@@ -19,10 +19,10 @@ build_library plain 's/1 << RAFTSIM_(READ|SNAPSHOTS)/0/'
 plain=$folder/libplain.so
 expect "so does a library without reads and snapshots" 0 "$program" test library --quick --backend "$plain" \
     --junit "$folder/junit.xml"
-tells "  and the summary says so" 'PASS your library passed every scenario that it supports' '15 passed, 0 failed'
+tells "  and the summary says so" 'PASS your library passed every scenario that it supports' '16 passed, 0 failed'
 holds "  without a list of skipped scenarios or a row of failures" lacks -E 'reads-in-a-storm|WARN'
-holds "  what it cannot run is counted" said '^15 passed, 0 failed, 13 skipped$'
-holds "  also for JUnit" grep -q 'skipped="13"' "$folder/junit.xml"
+holds "  what it cannot run is counted" said '^16 passed, 0 failed, 14 skipped$'
+holds "  also for JUnit" grep -q 'skipped="14"' "$folder/junit.xml"
 tells "  and so is an option that it ignores" 'These options were not tested, because the library ignores them: step_down_on_removal, max_entries.'
 holds "  within 80 columns" fits
 "$program" test library --quick -v --backend "$plain" >"$folder/out"
@@ -42,7 +42,7 @@ hasty=$folder/libhasty.so
 plan harmless '{"duration": "1s", "cluster": {"nodes": 3}, "expect": {"safety": "holds"}}'
 expect "a library that commits without a quorum fails" 3 "$program" test "$folder/harmless.json" storm-of-cuts \
     --runs 5 --backend "$hasty"
-holds "  lost data is listed first" says_like '^FAIL 2 of 2 scenarios failed; storm-of-cuts .* FAIL storm-of-cuts .* FAIL '
+holds "  lost data is listed first" says_like '^FAIL 2 of 2 scenarios failed; [^.]* 1\. [^.]*data was lost 2\. '
 holds "  and named at the end" said '^Data was lost in storm-of-cuts$'
 holds "  with the command that shrinks the loss" said '--rule leader-completeness'
 

@@ -42,19 +42,10 @@ static size_t source_location_length(const char *at)
     return is_place && number_length(at + word + 1) ? word + 1 + number_length(at + word + 1) : 0;
 }
 
-/* Appends the library's failure message, with every number except line numbers replaced by N. The
- * same assertion thus gives the same key at any log index, while different assertions differ. Only
- * the start of the message is used: a long message has been truncated, and the cut falls at a point
- * that depends on the lengths of its numbers. */
-static void append_library_failure_key(const struct judge *judge, struct text *key)
+/* Appends at most about `limit` bytes. The byte before `at` must be readable. */
+static void append_without_numbers(const char *at, const char *end, size_t limit, struct text *key)
 {
-    enum { KEY_BYTES = 80 };
-    /* If the library wrote no message, use raftsim's description without the leading node name. */
-    const char *detail = judge->detail;
-    const char *at = detail + (judge->own_to ? judge->own_from : strcspn(detail, " "));
-    const char *end = detail + (judge->own_to ? judge->own_to : strlen(detail));
-    at += *at == ' ';
-    while (at < end && (key->count < KEY_BYTES || (*at & 0xc0) == 0x80)) {
+    while (at < end && (key->count < limit || (*at & 0xc0) == 0x80)) {
         size_t place = strchr(" \":(", at[-1]) ? source_location_length(at) : 0;
         size_t number = place ? 0 : number_length(at), length = place ? place : number ? number : 1;
         const char *from = at, *file = at;
@@ -67,6 +58,27 @@ static void append_library_failure_key(const struct judge *judge, struct text *k
         at += length;
         text_bytes(key, number ? "N" : from, number ? 1 : (size_t)(at - from));
     }
+}
+
+const char *message_without_numbers(const char *message)
+{
+    enum { BYTES_MAX = 300 };
+    const char *padded = str(" %s", message);
+    struct text key = {0};
+    append_without_numbers(padded + 1, padded + strlen(padded), BYTES_MAX, &key);
+    return str_take(&key);
+}
+
+/* Only the start of the message is used: a judge has a long message truncated, and the cut falls at
+ * a point that depends on the lengths of its numbers. */
+static void append_library_failure_key(const struct judge *judge, struct text *key)
+{
+    enum { KEY_BYTES = 80 };
+    /* If the library wrote no message, use raftsim's description without the leading node name. */
+    const char *detail = judge->detail;
+    const char *at = detail + (judge->own_to ? judge->own_from : strcspn(detail, " "));
+    const char *end = detail + (judge->own_to ? judge->own_to : strlen(detail));
+    append_without_numbers(at + (*at == ' '), end, KEY_BYTES, key);
 }
 
 struct run_failure failure_of_rule(const struct judge *judge)

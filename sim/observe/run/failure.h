@@ -22,6 +22,9 @@ struct run_failure {
 struct run_failure run_failure(const struct run *run);
 /* Returns the failure for a violated safety rule, even one that the scenario expects. */
 struct run_failure failure_of_rule(const struct judge *judge);
+/* Returns the message with every number except line numbers replaced by N. The same assertion thus
+ * gives the same text at any log index, while different assertions differ. */
+const char *message_without_numbers(const char *message);
 bool failure_equals(const struct run_failure *a, const struct run_failure *b);
 /* Returns the first expectation that the run missed, or NULL. */
 const struct expectation *run_first_missed(const struct run *run);

@@ -1,4 +1,6 @@
 /* The same plan and seed twice, side by side: every record must be the same. */
+#include "sim/observe/run/verify.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -6,18 +8,15 @@
 #include "sim/base/text.h"
 #include "sim/observe/run/run.h"
 
-/* What one event emitted. */
-struct emitted {
-    struct record *items;
-    size_t count, room;
-    const struct run_options *options; /* of the run that is kept, with its own observers */
-};
+enum { RECORDS_MAX = 1 << 20 };
 
 static void keep(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct emitted *emitted = state;
     (void)cluster;
     if (record->kind == RECORD_USER_LOG) /* a line may be logged once per process */
+        return;
+    if (emitted->count == RECORDS_MAX)
         return;
     emitted->items =
         make_room(emitted->items, &emitted->room, emitted->count + 1, sizeof *emitted->items);
@@ -90,6 +89,18 @@ static struct run_options watched(const struct run_options *options, struct emit
     watching.subscribe = subscribe;
     watching.context = emitted;
     return watching;
+}
+
+struct run_options emitted_watch(struct emitted *emitted, const struct run_options *options)
+{
+    emitted->count = 0;
+    emitted->options = options;
+    return watched(options, emitted);
+}
+
+const char *emitted_difference(struct emitted *first, struct emitted *second)
+{
+    return find_difference(first, second, &(uint64_t){0});
 }
 
 static const struct judge *user_failure(const struct run *run)

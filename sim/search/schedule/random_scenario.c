@@ -21,6 +21,7 @@ enum {
      * more varied cluster, from swarm_cluster_begin. */
     SMALL_SEEDS = 2000,
     WIDE_EVERY = 4,
+    DIVERGED_EVERY = 16, /* one in so many small clusters of a library starts with diverged logs */
     /* To save time, most seeds first get a brief run that ends soon after the faults. One seed in
      * FULL_EVERY always gets the full run, because some failures begin late. */
     FULL_EVERY = 32
@@ -289,6 +290,37 @@ static void vary_snapshots(struct draft *draft)
     draft_try_set(draft, cluster, "overrides", overrides);
 }
 
+/* Returns a log of one entry of term 1, and then `count` entries of that term. */
+static cJSON *log_of_term(uint64_t term, uint64_t count)
+{
+    cJSON *log = LIST(tree_of_count(1));
+    while (count-- > 0)
+        ADD_ITEM(log, tree_of_count(term));
+    return log;
+}
+
+/* Starts from figure 8 of the Raft paper, which random faults seldom reach with compaction: one
+ * voter led term 3, and has entries of that term where the others have entries of term 2. It starts
+ * late, and the others keep so many entries that their snapshots end in term 2. */
+static void diverge_logs(struct draft *draft, struct dice *dice)
+{
+    const struct scenario *cluster = &draft->cluster;
+    uint64_t voters = raft_set_count(&cluster->members.voters), keep = dice_between(dice, 2, 10);
+    uint64_t length = keep + dice_between(dice, 1, 4), stray = dice_between(dice, 1, voters);
+    uint64_t late_ns = dice_between(dice, 0, 4) * swarm_timeout_ns(cluster);
+    cJSON *overrides = cJSON_CreateObject();
+    for (uint32_t id = 0, nth = 1; (id = raft_set_next(&cluster->members.voters, id)); nth++) {
+        cJSON *start = nth == stray
+                           ? OBJECT(KEY("at", time_value(late_ns)), KEY("term", 3U),
+                                    KEY("log", log_of_term(3, dice_between(dice, 1, 2 * length))))
+                           : OBJECT(KEY("term", 4U), KEY("log", log_of_term(2, length)));
+        put_value(overrides, cluster->nodes[id].name,
+                  OBJECT(KEY("start", start),
+                         KEY("snapshot", OBJECT(KEY("every", 1U), KEY("keep", keep)))));
+    }
+    draft_try_set(draft, json_member(draft->plan, "cluster"), "overrides", overrides);
+}
+
 /* Applies only those of the user's settings that may change Raft's timeouts. They must be applied
  * early, because latencies and disk times are then chosen to suit the timeouts. */
 static bool apply_raft_settings(struct draft *draft, const struct settings *settings,
@@ -320,6 +352,11 @@ static bool generate_cluster(struct draft *draft, const char *backend, bool smal
     (small ? choose_network_disks_and_clients : swarm_cluster_finish)(draft);
     if (dice_once_in(&draft->dice, 4))
         vary_snapshots(draft);
+    struct dice own = {~draft->dice.key, 0}; /* so that the other schedules keep their runs */
+    if (small && draft->cluster.nodes[1].backend.build &&
+        backend_has_ability(&draft->cluster, ABILITY_SNAPSHOTS) &&
+        raft_set_count(&draft->cluster.members.voters) > 2 && dice_once_in(&own, DIVERGED_EVERY))
+        diverge_logs(draft, &own);
     cJSON_AddStringToObject(draft->plan, "continue_after", "until-loss");
     return draft_apply(draft, settings, error);
 }

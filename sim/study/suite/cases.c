@@ -52,6 +52,16 @@ struct suite_case *suite_case_of(const struct suite *suite, uint64_t job)
     return &suite->cases[low];
 }
 
+const char *suite_plain_name(const struct suite_case *one)
+{
+    return one->refusal || one->swarm ? one->scenario.file : one->scenario.name;
+}
+
+const char *suite_name(const struct suite_case *one)
+{
+    return one->qualified ? one->qualified : suite_plain_name(one);
+}
+
 uint64_t suite_first_baseline_job(const struct suite_case *one)
 {
     return one->first_job + 1 + one->seeds;
@@ -93,6 +103,14 @@ struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum sui
             strcmp(one->failures[i].key, key) == 0)
             return &one->failures[i];
     return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
+}
+
+struct suite_accepted *suite_add_acceptance(struct suite *suite, const char *argument)
+{
+    suite->acceptances = make_room(suite->acceptances, &suite->acceptance_room,
+                                   suite->acceptance_count + 1, sizeof *suite->acceptances);
+    suite->acceptances[suite->acceptance_count] = (struct suite_accepted){argument, 0, UINT64_MAX};
+    return &suite->acceptances[suite->acceptance_count++];
 }
 
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed)

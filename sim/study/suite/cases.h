@@ -60,6 +60,27 @@ enum suite_source { SUITE_OF_RUNS, SUITE_OF_SWEEP, SUITE_OF_BASELINE };
 
 enum { SUITE_SEEDS_KEPT = 3 };
 
+/* The types of cause by which failures are grouped and accepted; see cause.h. */
+enum failure_cause {
+    FAILED_UNGROUPED, /* such as a missed objective, which no single run shows */
+    FAILED_RULE,
+    FAILED_MESSAGE, /* the user's code failed with a message of its own */
+    FAILED_CRASH,   /* or without one */
+    FAILED_NO_LEADER,
+    FAILED_CHECK,
+    FAILED_HARM,
+    FAILED_NO_TARGET,
+    FAILED_LIMIT,
+    FAILED_OTHERWISE /* cannot be accepted */
+};
+
+/* One run that shows a failure. */
+struct suite_example {
+    uint64_t seed, length_ns; /* the simulated time until it failed */
+    char *reason, *detail;    /* as in struct suite_failure; NULL if there is no example */
+    char *brief;              /* the least of `detail` that a reader needs */
+};
+
 /* One failure of a scenario: either a group of runs that failed in the same way, or a problem
  * with the sweep as a whole or with the baseline. */
 struct suite_failure {
@@ -85,6 +106,9 @@ struct suite_failure {
     char *needs;
     uint64_t runs_needed;
     bool loses; /* committed data was lost, and `key` is the rule that shows it */
+    enum failure_cause cause;
+    char *cause_name;              /* NULL if FAILED_UNGROUPED */
+    struct suite_example shortest; /* the same */
 };
 
 /* One harm of a test case, with a description and an example seed. They come from the sweep, or
@@ -151,11 +175,11 @@ struct suite_case {
     uint64_t weight;                     /* the estimated cost of one run */
 };
 
-/* Counts the violations of a safety rule in scenarios that accept them. */
+/* Counts the runs that had an accepted cause. */
 struct suite_accepted {
-    const char *rule;
+    const char *argument; /* of --accept; or a rule that a scenario accepts */
     uint64_t runs;
-    /* The index of the first job (run) of the suite that violated the rule. */
+    /* The index of the first job (run) of the suite that had it. */
     uint64_t job;
 };
 
@@ -175,14 +199,22 @@ struct suite {
     struct suite_case *cases;
     uint32_t count;
     size_t room;
-    struct suite_case **sorted;      /* all cases, most serious first, after suite_run */
-    struct suite_accepted *accepted; /* the violated rules that scenarios accept, sorted by name */
-    size_t accepted_count, accepted_room;
-    uint64_t jobs, ended; /* how many runs there are, and how many have finished */
-    uint32_t first_open;  /* the index of the first case that is not over */
+    struct suite_case **sorted; /* all cases, most serious first, after suite_run */
+    /* The arguments of --accept, then the violated rules that scenarios accept. */
+    struct suite_accepted *acceptances;
+    size_t acceptance_count, acceptance_room;
+    /* Runs that were judged, and those of them that ended at an accepted cause. */
+    uint64_t judged, cut_short;
+    enum suite_kind cut_short_by; /* the most serious outcome that one of those would have had */
+    uint64_t jobs, ended;         /* how many runs there are, and how many have finished */
+    uint32_t first_open;          /* the index of the first case that is not over */
     struct unpacking unpacking;
 };
 
+/* Returns the scenario's name, or its file if it has no name. */
+const char *suite_plain_name(const struct suite_case *one);
+/* Returns the scenario's name, followed by its file if another test case has the same name. */
+const char *suite_name(const struct suite_case *one);
 /* Returns the test case that a job (one run) belongs to. */
 struct suite_case *suite_case_of(const struct suite *suite, uint64_t job);
 /* Returns the seed that a job runs. A test case's jobs run the scenario's own seed, then the
@@ -202,6 +234,8 @@ struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind 
  * of individual runs, not those of the whole sweep or of the baseline check. */
 struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
                                                 const char *key);
+/* Does not copy `argument`. The pointer is valid until the next one is added. */
+struct suite_accepted *suite_add_acceptance(struct suite *suite, const char *argument);
 /* Records a harm of the test case, replacing any earlier description of that harm. */
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed);
 

@@ -3,13 +3,14 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/explain/end_state.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/show/names.h"
 #include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/suite/parts.h"
 
-enum { COLUMNS = 80, MISSED_SHOWN = 3 };
+enum { COLUMNS = 80, MISSED_SHOWN = 3, CANDIDATES_SHOWN = 3, BRIEF_CANDIDATES_SHOWN = 2 };
 
 struct report suite_report(const struct suite *suite, const struct run *run,
                            const struct evidence *evidence)
@@ -24,7 +25,7 @@ struct report suite_report(const struct suite *suite, const struct run *run,
 
 void suite_command_line(const char *label, const char *command, struct doc *doc)
 {
-    DOC_COMMAND(doc, command, .label = str("    %s", label), .indent = 11);
+    DOC_COMMAND(doc, command, .label = str("    %s", label), .indent = SUITE_COMMAND_COLUMN);
 }
 
 const char *suite_place(const struct scenario *scenario, const struct place *place)
@@ -108,21 +109,21 @@ static void write_slowest(const struct page *page, const struct expectation_resu
     DOC_SAY(page->doc, words, .indent = 4);
 }
 
-static void write_all_missed(const struct suite_case *one, const struct page *page)
+/* `first` is the check that the reason names. */
+static void write_all_missed(const struct suite_case *one, const struct page *page,
+                             const struct expectation_result *first)
 {
     const struct run *run = page->report->run;
-    const struct expectation_result *first = NULL;
-    uint32_t shown = 0;
+    uint32_t shown = 1;
+    write_missed(one, first, true, page->doc);
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
-        if (is_missed(&run->findings[i])) {
-            write_missed(one, &run->findings[i], !first, page->doc);
-            first = first ? first : &run->findings[i];
+        if (is_missed(&run->findings[i]) && &run->findings[i] != first) {
+            write_missed(one, &run->findings[i], false, page->doc);
             shown++;
         }
     if (run->missed_count > shown)
         doc_print(page->doc, "    and %u more\n", run->missed_count - shown);
-    if (first)
-        write_slowest(page, first);
+    write_slowest(page, first);
 }
 
 /* ---- a harm under "strict" ---- */
@@ -186,13 +187,21 @@ static const char *shrink_command(const struct page *page)
                IF(loss && loss != &stream->judge, " --rule %s", loss->rule));
 }
 
-static void write_commands(const struct suite *suite, const struct suite_case *one,
-                           const struct page *page)
+static const char *replay_command(const struct failed_run *failed)
 {
+    const struct run *run = failed->report->run;
+    return failed->one->swarm ? suite_seed_command(failed->suite, failed->one, run->seed)
+                              : JOIN(" ", report_replay(failed->report),
+                                     IF(run->verdict == VERDICT_NONDETERMINISTIC, "--verify"));
+}
+
+static void write_commands(const struct failed_run *failed, const struct page *page)
+{
+    const struct suite *suite = failed->suite;
+    const struct suite_case *one = failed->one;
     const struct run *run = page->report->run;
     bool varies = run->verdict == VERDICT_NONDETERMINISTIC;
-    const char *again = one->swarm ? suite_seed_command(suite, one, run->seed)
-                                   : JOIN(" ", report_replay(page->report), IF(varies, "--verify"));
+    const char *again = replay_command(failed);
     /* A schedule of the swarm has no file until that command writes it. */
     const char *save = IF(one->swarm, "%s >/dev/null", again);
     struct report lenient = *page->report; /* explain judges nothing */
@@ -205,36 +214,51 @@ static void write_commands(const struct suite *suite, const struct suite_case *o
         suite_command_line("why", JOIN("; ", save, explain), page->doc);
 }
 
-void suite_write_failure(const struct suite *suite, const struct suite_case *one,
-                         const struct report *report, struct doc *doc)
+/* ---- the whole ---- */
+
+static void write_end_state(const struct failed_run *failed, uint32_t candidates, struct doc *doc)
 {
-    const struct run *run = report->run;
-    const struct page page = {report, run->scenario, doc, .name_width = PAGE_NAME_WIDTH_MAX};
-    const struct judge *loss = stream_find_loss(run->cluster->stream);
-    print_node_behaviour_warning(silent_node_find(run->silence, run->cluster), doc);
-    if (one->swarm)
-        DOC_SAY(doc, run->scenario->description, .indent = 4);
-    switch (run->verdict) {
-    case VERDICT_SAFETY:
-        if (loss)
-            DOC_SAY(doc, str("Data was lost: see rule %s below.", loss->rule), .indent = 4);
-        page_broken_rules(&page);
-        break;
-    case VERDICT_EXPECTATION:
-        if (run_failure(run).harm < HARM_COUNT)
-            write_harms(&page);
+    const struct lines lines = end_state_lines(failed->standstill, candidates);
+    for (const struct labelled_line *line = lines.items; line < lines.items + lines.count; line++)
+        if (line->heading)
+            DOC_SAY(doc, line->text, .indent = 4);
         else
-            write_all_missed(one, &page);
-        break;
-    case VERDICT_UNDECIDED:
+            DOC_SAY(doc, line->text, .label = str("    %s", line->label), .indent = 8);
+}
+
+void suite_write_failure(const struct failed_run *failed, struct doc *doc)
+{
+    const struct run *run = failed->report->run;
+    const struct run_cause *cause = failed->cause;
+    const struct page page = {failed->report, run->scenario, doc,
+                              .name_width = PAGE_NAME_WIDTH_MAX};
+    print_node_behaviour_warning(silent_node_find(run->silence, run->cluster), doc);
+    if (failed->one->swarm)
+        DOC_SAY(doc, run->scenario->description, .indent = 4);
+    if (cause->loses)
+        DOC_SAY(doc, str("Data was lost: see rule %s below.", cause->name), .indent = 4);
+    if (cause->judge)
+        page_broken_rules(&page);
+    else if (cause->kind == SUITE_HARM)
+        write_harms(&page);
+    else if (cause->kind == SUITE_EXPECTATION && cause->check)
+        write_all_missed(failed->one, &page, cause->check);
+    else if (cause->kind == SUITE_UNDECIDED)
         write_undecided(&page);
-        break;
-    case VERDICT_LIVENESS:
-    case VERDICT_NONDETERMINISTIC:
-    case VERDICT_PASS:
-    case VERDICT_COUNT:
-        break;
-    }
+    write_end_state(failed, CANDIDATES_SHOWN, doc);
     page_user_log(&page);
-    write_commands(suite, one, &page);
+    write_commands(failed, &page);
+}
+
+void suite_write_failure_briefly(const struct failed_run *failed, struct doc *doc)
+{
+    const struct run *run = failed->report->run;
+    const struct silent_node silence = silent_node_find(run->silence, run->cluster);
+    if (failed->cause->type == FAILED_RULE)
+        DOC_SAY(doc, failed->cause->judge->sentence, .indent = 4);
+    if (failed->cause->type == FAILED_NO_LEADER && node_was_silent(silence))
+        print_node_behaviour_warning(silence, doc);
+    if (failed->cause->type == FAILED_NO_LEADER)
+        write_end_state(failed, BRIEF_CANDIDATES_SHOWN, doc);
+    suite_command_line("again", replay_command(failed), doc);
 }

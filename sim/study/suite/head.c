@@ -10,6 +10,7 @@
 #include "sim/show/run_judgement.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/baseline/baseline.h"
+#include "sim/study/suite/blocks.h"
 #include "sim/study/suite/judgement.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/words.h"
@@ -167,6 +168,8 @@ void suite_print_head(const struct suite *suite, struct judgement judgement, str
 {
     struct head head = suite->count == 1 ? suite_case_head(suite, suite->cases, doc->format)
                                          : head_of_many(suite, doc->format);
+    if (doc->format == DOC_TEXT && suite_blocks_of(suite).count)
+        head = (struct head){.indented = true}; /* the blocks follow */
     head.judgement = judgement;
     add_changes(suite, doc->format, &head);
     head_print(&head, doc);

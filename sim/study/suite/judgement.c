@@ -4,6 +4,7 @@
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
+#include "sim/study/suite/blocks.h"
 #include "sim/study/suite/words.h"
 
 /* ---- one case ---- */
@@ -118,15 +119,49 @@ static const char *describe_count(const struct suite *suite, const struct suite_
     return str("%s %s undecided", these, count == 1 ? "is" : "are");
 }
 
+/* Says what a test that passed has let through, or returns "". */
+static const char *describe_acceptances(const struct suite *suite)
+{
+    const struct suite_accepted *first = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < suite->acceptance_count; i++)
+        if (suite->acceptances[i].runs && !count++)
+            first = &suite->acceptances[i];
+    if (count > 1)
+        return str("nothing failed except for %zu accepted causes", count);
+    return IF(first,
+              invariant_find(first->argument) ? "no check failed, but the accepted rule %s"
+                                              : "nothing else failed, but the accepted cause %s",
+              suite_describe_acceptance(first));
+}
+
+static const char *describe_cut_short(const struct suite *suite)
+{
+    return IF(suite->cut_short,
+              "%s of %s ended at an accepted cause, so the rest of %s was not tested",
+              str_count(suite->cut_short), str_counted(suite->judged, "run"),
+              suite->cut_short == 1 ? "that run" : "those runs");
+}
+
+/* No single cause speaks for a library that has several. */
+static const char *describe_causes(const struct suite *suite, const struct suite_case *deciding)
+{
+    const struct suite_blocks blocks = suite_blocks_of(suite);
+    if (blocks.count < 2 || !deciding->failure_count || !suite_blocks_cover(blocks, deciding))
+        return case_reason(deciding);
+    return str("there are %zu causes%s%s", blocks.count,
+               IF(blocks.items->loses, ", and data was lost"),
+               IF(deciding->kind == SUITE_NONDETERMINISTIC, "; one seed gave two different runs"));
+}
+
 static const char *pass_reason(const struct suite *suite)
 {
     uint32_t skipped = suite_count(suite, SUITE_SKIPPED);
     bool deselected = false;
     for (uint32_t i = 0; i < suite->count; i++)
         deselected |= suite->cases[i].deselected;
-    if (suite->accepted_count)
-        return str("no check failed, but the accepted rule %s was violated in %s",
-                   suite->accepted->rule, str_counted(suite->accepted->runs, "run"));
+    if (*describe_acceptances(suite))
+        return describe_acceptances(suite);
     if (suite->count == 1)
         return case_reason(suite->cases);
     if (settings_have_backend(suite->settings) && !deselected)
@@ -146,10 +181,12 @@ struct judgement suite_judgement(const struct suite *suite, int status)
         stopped = word == JUDGED_UNDECIDED ? "the test was interrupted"
                                            : "raftsim could not write its results";
     if (deciding)
-        return judgement_of(word, JOIN("; ", stopped,
-                                       suite->count > 1 ? describe_count(suite, deciding) : "",
-                                       case_reason(deciding)));
+        return judgement_of(
+            word, JOIN("; ", stopped, suite->count > 1 ? describe_count(suite, deciding) : "",
+                       describe_causes(suite, deciding), describe_cut_short(suite)));
     for (uint32_t i = 0; suite->count > 1 && i < suite->count && !*unjudged; i++)
         unjudged = unjudged_objective_text(&suite->cases[i].objectives);
-    return judgement_of(word, *stopped ? stopped : str("%s%s", pass_reason(suite), unjudged));
+    return judgement_of(word,
+                        JOIN("; ", *stopped ? stopped : str("%s%s", pass_reason(suite), unjudged),
+                             describe_cut_short(suite)));
 }

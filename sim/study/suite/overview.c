@@ -9,6 +9,7 @@
 #include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
+#include "sim/study/suite/blocks.h"
 #include "sim/study/suite/charts.h"
 #include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
@@ -159,6 +160,7 @@ cJSON *overview_to_json(const struct overview *overview)
     const char *line = judgement_line(&overview->judgement);
     const char *headline =
         SENTENCES(ends_with(line, ".") ? line : str("%s.", line), overview_caveats(suite));
+    const struct suite_blocks blocks = suite_blocks_of(suite);
     cJSON *rows = cJSON_CreateArray();
     for (uint32_t i = 0; i < suite->count; i++)
         ADD_ITEM(rows, row_to_json(overview, i));
@@ -168,7 +170,8 @@ cJSON *overview_to_json(const struct overview *overview)
                   KEY("passed", suite_count_passed(suite)),
                   KEY("failed", suite_count_failed(suite)),
                   KEY("skipped", suite_count(suite, SUITE_SKIPPED)),
-                  KEY("not_run", suite_count(suite, SUITE_NOT_RUN)), KEY("rows", rows));
+                  KEY("not_run", suite_count(suite, SUITE_NOT_RUN)), KEY("rows", rows),
+                  KEY_IF(blocks.count, "causes", suite_blocks_to_json(suite, blocks)));
 }
 
 /* ---- the page ---- */

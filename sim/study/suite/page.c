@@ -4,9 +4,14 @@
 
 #include "sim/scenario/settings.h"
 #include "sim/show/grid.h"
+#include "sim/study/suite/blocks.h"
 #include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
+#include "sim/study/suite/smallest.h"
+#include "sim/study/suite/swarm.h"
 #include "sim/study/suite/words.h"
+
+enum { PAGE_LINES = 80, LOSSES_NAMED = 3 };
 
 void suite_page_verdict(const struct overview *overview, FILE *out)
 {
@@ -40,45 +45,49 @@ static bool needs_look(const struct suite *suite, const struct suite_case *one)
            one->objectives.count || suite_case_improved(one);
 }
 
-void suite_page_cases(const struct overview *overview, bool verbose, FILE *out)
+/* Beside blocks, a scenario that only has a warning would bury the causes. */
+static void print_cases(const struct suite *suite, struct suite_blocks blocks, bool verbose,
+                        struct doc *doc)
 {
-    const struct suite *suite = overview->suite;
-    struct doc doc = doc_terminal();
     enum suite_kind previous = SUITE_NOT_RUN;
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = suite->sorted[i];
-        if (one->kind == SUITE_NOT_RUN || !(verbose || needs_look(suite, one)))
+        bool is_in_blocks = !one->refusal && suite_blocks_cover(blocks, one);
+        if (one->kind == SUITE_NOT_RUN || !(verbose || (needs_look(suite, one) && !is_in_blocks)))
             continue;
         if (suite->count > 1 && (one->kind < SUITE_PASSED || one->kind != previous))
-            doc_print(&doc, "\n");
+            doc_print(doc, "\n");
         previous = one->kind;
         if (one->kind == SUITE_SKIPPED)
-            print_skipped(one, &doc);
+            print_skipped(one, doc);
         else
-            print_case(suite, one, &doc);
+            print_case(suite, one, doc);
     }
-    doc_write(&doc, out);
 }
 
-static void print_losses(const struct suite *suite, struct doc *doc)
+static void print_losses(const struct suite *suite, bool brief, struct doc *doc)
 {
     struct strs names = {0};
     for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
         if (suite_case_lost_data(one) || harms_have(one->unexpected, HARM_data_lost))
             strs_add(&names, str_escaped(suite_name(one)));
-    DOC_SAY(doc, strs_join(names, ", "), .label = "Data was lost in", .indent = 17);
+    DOC_SAY(doc, strs_join(brief ? strs_first(names, LOSSES_NAMED) : names, ", "),
+            .label = "Data was lost in", .indent = 17);
 }
 
-static void print_accepted(const struct suite *suite, struct doc *doc)
+/* A brief page names only the accepted causes that did not occur. */
+static void print_accepted(const struct suite *suite, bool brief, struct doc *doc)
 {
-    for (size_t i = 0; i < suite->accepted_count; i++) {
-        const struct suite_accepted *known = &suite->accepted[i];
+    for (size_t i = 0; !brief && i < suite->acceptance_count; i++) {
+        const struct suite_accepted *known = &suite->acceptances[i];
+        if (!known->runs)
+            continue;
         const struct suite_case *one = suite_case_of(suite, known->job);
-        DOC_SAY(doc, str("%s was violated in %s", known->rule, str_counted(known->runs, "run")),
-                .label = "ACCEPTED", .indent = 11);
+        DOC_SAY(doc, suite_describe_acceptance(known), .label = "ACCEPTED", .indent = 11);
         suite_command_line("again", suite_seed_command(suite, one, suite_seed_of(one, known->job)),
                            doc);
     }
+    DOC_SAY(doc, suite_describe_unused_acceptances(suite));
 }
 
 static void print_harms(const struct suite *suite, struct doc *doc)
@@ -112,29 +121,62 @@ static void print_effort(const struct suite *suite, const struct suite_end *end,
               IF(slow && slow->work_ns, " (slowest scenario: %s)", str_escaped(suite_name(slow))));
 }
 
-void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out)
+static void print_end(const struct suite *suite, const struct suite_end *end, struct doc *doc)
 {
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN),
              skipped = suite_count(suite, SUITE_SKIPPED);
-    struct doc doc = doc_terminal();
-    print_harms(suite, &doc);
-    doc_print(&doc, "\n");
+    bool brief = !end->verbose && suite_blocks_of(suite).count > 1;
+    if (!brief)
+        print_harms(suite, doc);
+    doc_print(doc, "\n");
     if (suite->count > 1)
-        print_losses(suite, &doc);
-    print_accepted(suite, &doc);
-    DOC_SAY(&doc, SENTENCES(suite_describe_ignored(suite), suite_describe_scope(suite)));
+        print_losses(suite, brief, doc);
+    print_accepted(suite, brief, doc);
+    DOC_SAY(doc, SENTENCES(suite_describe_ignored(suite), suite_describe_scope(suite)));
     if (end->verbose)
-        suite_default_limits(suite, &doc);
-    print_effort(suite, end, &doc);
+        suite_default_limits(suite, doc);
+    print_effort(suite, end, doc);
     for (size_t i = 0; i < countof(end->files); i++)
         if (end->files[i])
-            doc_print(&doc, "%s written\n", str_escaped(end->files[i]));
+            doc_print(doc, "%s written\n", str_escaped(end->files[i]));
     if (not_run > 0)
-        doc_print(&doc, "%s: %u of %u scenarios did not finish\n",
+        doc_print(doc, "%s: %u of %u scenarios did not finish\n",
                   end->signal ? "interrupted" : "stopped", not_run, suite->count);
     else if (end->signal)
-        doc_print(&doc, "interrupted: further runs may show other failures\n");
-    doc_print(&doc, "%u passed, %u failed%s\n", suite_count_passed(suite),
-              suite_count_failed(suite), IF(skipped, ", %u skipped", skipped));
+        doc_print(doc, "interrupted: further runs may show other failures\n");
+    doc_print(doc, "%u passed, %u failed%s\n", suite_count_passed(suite), suite_count_failed(suite),
+              IF(skipped, ", %u skipped", skipped));
+}
+
+void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out)
+{
+    struct doc doc = doc_terminal();
+    print_end(suite, end, &doc);
     doc_write(&doc, out);
+}
+
+/* Returns how many lines the page has left for its blocks. */
+static size_t lines_for_blocks(const struct overview *overview, struct suite_blocks blocks,
+                               const struct suite_end *end)
+{
+    struct doc rest = doc_terminal();
+    if (end->verbose || blocks.count < 2)
+        return SIZE_MAX;
+    suite_print_head(overview->suite, overview->judgement, &rest);
+    print_cases(overview->suite, blocks, false, &rest);
+    print_end(overview->suite, end, &rest);
+    return PAGE_LINES - min_u64(count_lines(str_take(doc_text(&rest))), PAGE_LINES);
+}
+
+void suite_page_cases(const struct overview *overview, const struct suite_end *end, FILE *out)
+{
+    const struct suite *suite = overview->suite;
+    const struct suite_blocks blocks = suite_blocks_of(suite);
+    struct doc doc = doc_terminal();
+    suite_print_blocks(suite, blocks, lines_for_blocks(overview, blocks, end), &doc);
+    print_cases(suite, blocks, end->verbose, &doc);
+    doc_write(&doc, out);
+    if (!suite->quick && !end->signal && suite_folder_for_user_code(suite->settings) &&
+        (end->verbose || blocks.count < 2))
+        suite_print_shrunk_failure(suite, out);
 }

@@ -9,8 +9,6 @@
 /* Prints the suite's verdict. With several cases, the command that replays the deciding one
  * follows. */
 void suite_page_verdict(const struct overview *overview, FILE *out);
-/* Prints the cases that need a look, or all if `verbose`, most serious first. */
-void suite_page_cases(const struct overview *overview, bool verbose, FILE *out);
 /* The page ends with the time taken, the files written and "N passed, N failed". */
 struct suite_end {
     double elapsed_s;
@@ -19,6 +17,9 @@ struct suite_end {
     int signal;           /* that ended it early, or 0 */
     const char *files[3]; /* that were written; or NULL */
 };
+/* Prints a library's failures by cause, then the other cases that need a look, or all if `verbose`.
+ * A single cause is followed by a shrunk scenario. */
+void suite_page_cases(const struct overview *overview, const struct suite_end *end, FILE *out);
 void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out);
 /* The table of results, then the details of failures, folded. */
 void suite_markdown(const struct overview *overview, const struct suite_end *end, FILE *out);

@@ -3,20 +3,33 @@
 #define SIM_STUDY_SUITE_PARTS_H
 
 #include "sim/base/workers.h"
+#include "sim/explain/standstill.h"
 #include "sim/observe/run/failure.h"
 #include "sim/show/document.h"
 #include "sim/show/output.h"
-#include "sim/study/suite/cases.h"
+#include "sim/study/suite/cause.h"
 
+enum { SUITE_COMMAND_COLUMN = 11 };
 enum { SUITE_ACCEPTED_MAX = 64 }; /* more than there are rules */
 
-/* What a worker says of a run; the key, the reason, the detail, the results and objectives of the
- * own seed, a phrase for each of `harms` and what was measured follow. */
+/* One failure of a run. In a worker's result, the bytes of its texts follow it in this order. */
+enum { FINDING_KEY, FINDING_CAUSE, FINDING_REASON, FINDING_DETAIL, FINDING_BRIEF, FINDING_TEXTS };
+struct suite_finding {
+    enum suite_kind kind; /* SUITE_PASSED: there is none */
+    enum failure_cause cause;
+    bool loses;     /* committed data */
+    bool described; /* it has a reason, detail and brief; a worker describes only its best runs */
+    uint32_t line;
+    uint64_t length_ns;
+    const char *texts[FINDING_TEXTS];
+};
+
+/* What a worker says of a run. It is followed by the findings, the indexes of the acceptances, the
+ * results and objectives of the own seed, a phrase for each of `harms`, and what was measured. */
 struct suite_result {
-    enum suite_kind kind;
-    bool own;   /* it was of the scenario's own seed */
-    bool loses; /* committed data */
-    uint32_t key_size, reason_size, detail_size, line;
+    bool own; /* it was of the scenario's own seed */
+    uint32_t finding_count, acceptance_count;
+    enum suite_kind cut_short_by; /* of an accepted cause that ended the run, or SUITE_PASSED */
     uint32_t harms, unexpected, outweighed, stated,
         restated;               /* of the own seed, as in struct suite_case */
     bool excused;               /* the same */
@@ -58,9 +71,18 @@ void suite_objectives_finish(const struct suite *suite, struct suite_case *one, 
 /* One table of the objectives of all cases, most serious first. */
 void suite_objectives_table(const struct suite *suite, struct doc *doc);
 
+/* A failed run, and what was observed to describe it. */
+struct failed_run {
+    const struct suite *suite;
+    const struct suite_case *one;
+    const struct report *report;
+    const struct standstill *standstill;
+    const struct run_cause *cause;
+};
 /* Writes of a failed run what a person should know, as lines indented by 4. */
-void suite_write_failure(const struct suite *suite, const struct suite_case *one,
-                         const struct report *report, struct doc *doc);
+void suite_write_failure(const struct failed_run *failed, struct doc *doc);
+/* The same with only the state of a cluster that fails to elect, and the replay command. */
+void suite_write_failure_briefly(const struct failed_run *failed, struct doc *doc);
 /* Writes where the run parts from the accepted one, as far as its summary shows. */
 void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc);
 /* What an expectation wanted, and what it got, indented by 4. */
@@ -73,6 +95,8 @@ const char *suite_seed_command(const struct suite *suite, const struct suite_cas
                                uint64_t seed);
 /* Prints a line "    label   command". */
 void suite_command_line(const char *label, const char *command, struct doc *doc);
+/* Prints --accept with each argument, ready for a shell. A flag is never broken across lines. */
+void suite_print_accept_flags(struct strs arguments, struct doc *doc);
 /* Returns "FILE:LINE:COLUMN", or "--set" when it came from there. */
 const char *suite_place(const struct scenario *scenario, const struct place *place);
 

@@ -64,6 +64,68 @@ static void add_run(struct suite_failure *failure, uint64_t seed, bool own, cons
     failure->detail = copy_text(detail);
 }
 
+static void clear_example(struct suite_example *example)
+{
+    free(example->reason);
+    free(example->detail);
+    free(example->brief);
+}
+
+/* Keeps the shortest run, and of equals the lowest seed. */
+static void add_example(struct suite_example *best, uint64_t seed,
+                        const struct suite_finding *finding)
+{
+    if (best->reason &&
+        (finding->length_ns != best->length_ns ? finding->length_ns > best->length_ns
+                                               : seed >= best->seed))
+        return;
+    clear_example(best);
+    *best = (struct suite_example){
+        seed, finding->length_ns, copy_text(finding->texts[FINDING_REASON]),
+        copy_text(finding->texts[FINDING_DETAIL]), copy_text(finding->texts[FINDING_BRIEF])};
+}
+
+static struct suite_failure *failure_for(struct suite_case *one,
+                                         const struct suite_finding *finding)
+{
+    const char *key = finding->texts[FINDING_KEY], *cause = finding->texts[FINDING_CAUSE];
+    if (finding->cause == FAILED_UNGROUPED)
+        return suite_find_or_add_failure(one, finding->kind, key);
+    for (struct suite_failure *at = one->failures; at < one->failures + one->failure_count; at++)
+        if (at->kind == finding->kind && at->cause == finding->cause && strcmp(at->key, key) == 0 &&
+            strcmp(at->cause_name, cause) == 0)
+            return at;
+    struct suite_failure *failure = suite_add_failure(one, finding->kind, SUITE_OF_RUNS, key);
+    failure->cause = finding->cause;
+    failure->cause_name = copy_text(cause);
+    return failure;
+}
+
+static void add_finding(struct suite_case *one, uint64_t job, const struct suite_finding *finding)
+{
+    struct suite_failure *failure = failure_for(one, finding);
+    uint64_t seed = suite_seed_of(one, job);
+    failure->line = finding->line;
+    failure->loses = finding->loses;
+    add_run(failure, seed, job == one->first_job, finding->texts[FINDING_REASON],
+            finding->described ? finding->texts[FINDING_DETAIL] : NULL);
+    if (finding->described)
+        add_example(&failure->shortest, seed, finding);
+}
+
+/* Reads the finding at *at, and moves past it. Its texts point into `result`. */
+static struct suite_finding unpack_finding(const struct bytes *result, size_t *at)
+{
+    struct suite_finding finding;
+    memcpy(&finding, result->data + *at, sizeof finding);
+    *at += sizeof finding;
+    for (size_t i = 0; i < FINDING_TEXTS; i++) {
+        finding.texts[i] = (const char *)result->data + *at;
+        *at += strlen(finding.texts[i]) + 1;
+    }
+    return finding;
+}
+
 static int more_serious_first(const void *a, const void *b)
 {
     const struct suite_failure *x = a, *y = b;
@@ -156,26 +218,38 @@ static void count_run(struct running *running, struct suite_case *one)
     skip_finished(running);
 }
 
-static int by_rule(const void *a, const void *b)
+static void count_accepted(struct suite_accepted *accepted, uint64_t job)
 {
-    const struct suite_accepted *x = a, *y = b;
-    return strcmp(x->rule, y->rule);
+    accepted->runs++;
+    accepted->job = min_u64(accepted->job, job);
 }
 
-static void add_accepted(struct suite *suite, const char *rule, uint64_t job)
+/* A scenario may accept a rule that no flag names. */
+static struct suite_accepted *acceptance_of_rule(struct suite *suite, const char *rule)
 {
-    for (size_t i = 0; i < suite->accepted_count; i++) {
-        struct suite_accepted *known = &suite->accepted[i];
-        if (strcmp(known->rule, rule) == 0) {
-            known->runs++;
-            known->job = min_u64(known->job, job);
-            return;
-        }
+    struct suite_accepted *known = suite_find_acceptance(suite, NULL, FAILED_RULE, rule);
+    return known ? known : suite_add_acceptance(suite, rule);
+}
+
+static void add_acceptances(struct suite *suite, uint64_t job, const struct suite_result *head,
+                            const unsigned char *indexes)
+{
+    for (size_t i = 0; i < SUITE_ACCEPTED_MAX && head->accepted[i]; i++)
+        count_accepted(acceptance_of_rule(suite, head->accepted[i]), job);
+    for (uint32_t i = 0, index; i < head->acceptance_count; i++) {
+        memcpy(&index, indexes + i * sizeof index, sizeof index);
+        count_accepted(&suite->acceptances[index], job);
     }
-    suite->accepted = make_room(suite->accepted, &suite->accepted_room, suite->accepted_count + 1,
-                                sizeof *suite->accepted);
-    suite->accepted[suite->accepted_count++] = (struct suite_accepted){rule, 1, job};
-    stable_sort(suite->accepted, suite->accepted_count, sizeof *suite->accepted, by_rule);
+    suite->judged += job < suite_first_baseline_job(suite_case_of(suite, job));
+    suite->cut_short += head->cut_short_by != SUITE_PASSED;
+    if (head->cut_short_by < suite->cut_short_by)
+        suite->cut_short_by = head->cut_short_by;
+}
+
+static int by_argument(const void *a, const void *b)
+{
+    const struct suite_accepted *x = a, *y = b;
+    return strcmp(x->argument, y->argument);
 }
 
 static void close_sweep(struct suite_case *one)
@@ -193,6 +267,8 @@ static void clear_failures(struct suite_case *one)
         free(one->failures[i].reason);
         free(one->failures[i].needs);
         free(one->failures[i].detail);
+        free(one->failures[i].cause_name);
+        clear_example(&one->failures[i].shortest);
     }
     one->failure_count = 0;
 }
@@ -202,7 +278,7 @@ static void clear_failures(struct suite_case *one)
 static bool is_hopeless(const struct suite *suite, const struct suite_case *one,
                         const struct suite_result *head)
 {
-    return head->own && head->kind != SUITE_PASSED && !one->results.raft.elections.total &&
+    return head->own && head->finding_count > 0 && !one->results.raft.elections.total &&
            one->seeds > SHORT_SWEEP && !one->swarm && !suite->runs;
 }
 
@@ -238,12 +314,12 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
     must(result->size >= sizeof head);
     memcpy(&head, result->data, sizeof head);
     size_t at = sizeof head;
-    const char *key = (const char *)result->data + at;
-    at += head.key_size;
-    const char *reason = (const char *)result->data + at;
-    at += head.reason_size;
-    const char *detail = head.detail_size ? (const char *)result->data + at : NULL;
-    at += head.detail_size;
+    struct suite_finding findings[2];
+    must(head.finding_count <= countof(findings));
+    for (uint32_t i = 0; i < head.finding_count; i++)
+        findings[i] = unpack_finding(result, &at);
+    add_acceptances(running->suite, job, &head, result->data + at);
+    at += head.acceptance_count * sizeof(uint32_t);
     if (head.own && !one->results.runs)
         memcpy(&one->results, result->data + at, sizeof one->results);
     at += head.own ? sizeof one->results : 0;
@@ -254,8 +330,6 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
         suite_set_harm(one, harms_first_in_table(left), words, one->scenario.seed);
         at += strlen(words) + 1;
     }
-    for (size_t i = 0; i < SUITE_ACCEPTED_MAX && head.accepted[i]; i++)
-        add_accepted(running->suite, head.accepted[i], job);
     one->unexpected |= head.unexpected;
     one->stated |= head.stated;
     one->restated |= head.restated;
@@ -272,12 +346,8 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
         drop_sweep(running->suite, one);
     if (head.own && !one->seeds && !one->swarm)
         memcpy(&one->objectives, answers, sizeof one->objectives);
-    if (head.kind != SUITE_PASSED) {
-        struct suite_failure *failure = suite_find_or_add_failure(one, head.kind, key);
-        failure->line = head.line;
-        failure->loses = head.loses;
-        add_run(failure, suite_seed_of(one, job), head.own, reason, detail);
-    }
+    for (uint32_t i = 0; i < head.finding_count; i++)
+        add_finding(one, job, &findings[i]);
     if (!head.own && !one->swarm)
         add_measured(running->suite, one, job, rest);
     count_run(running, one);
@@ -403,6 +473,7 @@ static void qualify_name(const struct suite *suite, struct suite_case *one)
 static void prepare(struct suite *suite)
 {
     drop_strict(suite);
+    suite->cut_short_by = SUITE_PASSED;
     for (uint32_t i = 0; i < suite->count; i++) {
         struct suite_case *one = &suite->cases[i];
         qualify_name(suite, one);
@@ -440,6 +511,25 @@ static void skip_if_change_refused(const struct suite *suite, struct suite_case 
     one->refusal = copy_text("the library always refused one of its membership changes");
 }
 
+/* A suite whose runs all ended at an accepted cause has tested nothing, so it must not pass. */
+static void fail_if_all_cut_short(const struct suite *suite, struct suite_case *one)
+{
+    static const char reason[] = "every run ended at an accepted cause, so none was fully tested";
+    if (!suite->cut_short || suite->cut_short < suite->judged || !suite_kind_passes(one->kind))
+        return;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    suite_command_line("again", suite_seed_command(suite, one, suite_seed_of(one, one->first_job)),
+                       &doc);
+    const char *again = str_take(doc_text(&doc));
+    add_finding(one, one->first_job,
+                &(struct suite_finding){.kind = suite->cut_short_by,
+                                        .cause = FAILED_OTHERWISE,
+                                        .described = true,
+                                        .texts = {"", reason, reason, again, again}});
+    one->failures->runs = one->seeds;
+    conclude(one);
+}
+
 /* After an interrupt, cases that have finished or failed are judged, also after unfinished ones. */
 void suite_run(struct suite *suite, const struct suite_plan *plan)
 {
@@ -471,11 +561,14 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
     }
     for (uint32_t i = 0; i < suite->count; i++) {
         skip_if_change_refused(suite, &suite->cases[i]);
+        fail_if_all_cut_short(suite, &suite->cases[i]);
         suite->jobs += suite->cases[i].added_seeds;
         suite->ended += suite->cases[i].added_seeds;
         if (suite->cases[i].seeds > 0 && !suite->cases[i].swarm)
             close_sweep(&suite->cases[i]);
     }
+    stable_sort(suite->acceptances, suite->acceptance_count, sizeof *suite->acceptances,
+                by_argument);
     suite_sort(suite);
 }
 
@@ -506,7 +599,7 @@ void suite_close(struct suite *suite)
     free(suite->cases);
     paths_close(&suite->found_by_name);
     paths_close(&suite->exercised);
-    free(suite->accepted);
+    free(suite->acceptances);
     unpack_close(&suite->unpacking);
     free(suite->sorted);
 }

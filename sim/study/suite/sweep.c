@@ -113,6 +113,19 @@ static struct suite_failure *add_check(const struct suite *suite, struct suite_c
 
 /* ---- all of them ---- */
 
+/* Returns true, and counts the sweep's runs, if the user has accepted this missed check. */
+static bool accept_check(const struct suite *suite, const struct suite_case *one,
+                         const struct sweep *sweep, const struct expectation_result *finding)
+{
+    struct suite_accepted *accepted =
+        suite_find_acceptance(suite, one, FAILED_CHECK, str_escaped(finding->expectation->text));
+    if (accepted) {
+        accepted->runs += sweep->runs;
+        accepted->job = min_u64(accepted->job, one->first_job);
+    }
+    return accepted != NULL;
+}
+
 /* All missed bounds are one failure. A missed word is a failure of single runs. */
 static void add_missed(const struct suite *suite, struct suite_case *one, const struct sweep *sweep)
 {
@@ -122,7 +135,8 @@ static void add_missed(const struct suite *suite, struct suite_case *one, const 
     uint64_t worst_seed = UINT64_MAX;
     uint32_t missed = 0;
     for (uint32_t i = 0; i < sweep->finding_count; i++) {
-        if (findings[i].held || findings[i].in_doubt || !findings[i].bound || missed++ >= SHOWN)
+        if (findings[i].held || findings[i].in_doubt || !findings[i].bound ||
+            accept_check(suite, one, sweep, &findings[i]) || missed++ >= SHOWN)
             continue;
         const struct blame *blame = blames_find(&sweep->blames, findings[i].bound);
         first = first ? first : &findings[i];

@@ -32,6 +32,20 @@ const char *suite_command(const struct suite *suite, const struct suite_case *on
                suite->first_seed + suite->runs - 1);
 }
 
+void suite_print_accept_flags(struct strs arguments, struct doc *doc)
+{
+    for (size_t i = 0; i < arguments.count; i++) {
+        const char *flag = str("--accept %s", str_shell(arguments.items[i]));
+        if (i == 0)
+            doc_print(doc, "%-*s%s", SUITE_COMMAND_COLUMN, "    known", flag);
+        else if (doc_cursor(doc) + strlen(flag) + strlen("  \\") <= doc->columns)
+            doc_print(doc, " %s", flag);
+        else
+            doc_print(doc, " \\\n%*s%s", SUITE_COMMAND_COLUMN, "", flag);
+    }
+    doc_print(doc, "%s", IF(arguments.count, "\n"));
+}
+
 const char *suite_seed_command(const struct suite *suite, const struct suite_case *one,
                                uint64_t seed)
 {
@@ -79,12 +93,12 @@ const char *suite_describe_harms(const struct suite_case *one)
     return strs_join(harms, "; ");
 }
 
-static void add_once(struct strs *sentences, const char *sentence)
+void suite_add_once(struct strs *list, const char *item)
 {
-    for (size_t i = 0; i < sentences->count; i++)
-        if (strstr(sentences->items[i], sentence))
+    for (size_t i = 0; i < list->count; i++)
+        if (strcmp(list->items[i], item) == 0)
             return;
-    strs_add(sentences, sentence);
+    strs_add(list, item);
 }
 
 const char *suite_describe_ignored(const struct suite *suite)
@@ -96,9 +110,9 @@ const char *suite_describe_ignored(const struct suite *suite)
         for (size_t option = 0; option < option_count(); option++)
             if (ignored_options_have(&scenario->ignored, option))
                 ignored_options_add(&all, option);
-        add_once(&timeouts, settings_declared_timeouts(scenario));
+        suite_add_once(&timeouts, settings_declared_timeouts(scenario));
         if (!suite->cases[i].refusal && scenario->deployed)
-            add_once(&deployed, str("Using settings from %s.", scenario->deployed));
+            suite_add_once(&deployed, str("Using settings from %s.", scenario->deployed));
     }
     const char *names = ignored_options_text(&all, "");
     return SENTENCES(
@@ -155,24 +169,33 @@ const char *suite_describe_scope(const struct suite *suite)
                      describe_quick(suite));
 }
 
+const char *suite_describe_acceptance(const struct suite_accepted *accepted)
+{
+    return str("%s %s in %s", accepted->argument,
+               invariant_find(accepted->argument) ? "was violated" : "occurred",
+               str_counted(accepted->runs, "run"));
+}
+
+const char *suite_describe_unused_acceptances(const struct suite *suite)
+{
+    struct strs unused = {0};
+    for (size_t i = 0; i < suite->acceptance_count; i++)
+        if (!suite->acceptances[i].runs)
+            strs_add(&unused, str_shell(suite->acceptances[i].argument));
+    return IF(unused.count, "Accepted, but did not occur in this test: %s.", strs_and(unused));
+}
+
 struct strs suite_describe_accepted(const struct suite *suite)
 {
     struct strs sentences = {0};
-    for (size_t i = 0; i < suite->accepted_count; i++)
-        strs_add(&sentences,
-                 str("The accepted rule %s was violated in %s.", suite->accepted[i].rule,
-                     str_counted(suite->accepted[i].runs, "run")));
+    for (size_t i = 0; i < suite->acceptance_count; i++) {
+        const struct suite_accepted *accepted = &suite->acceptances[i];
+        strs_add(&sentences, IF(accepted->runs, "The accepted %s %s.",
+                                invariant_find(accepted->argument) ? "rule" : "cause",
+                                suite_describe_acceptance(accepted)));
+    }
+    strs_add(&sentences, suite_describe_unused_acceptances(suite));
     return sentences;
-}
-
-const char *suite_plain_name(const struct suite_case *one)
-{
-    return one->refusal || one->swarm ? one->scenario.file : one->scenario.name;
-}
-
-const char *suite_name(const struct suite_case *one)
-{
-    return one->qualified ? one->qualified : suite_plain_name(one);
 }
 
 const char *suite_failure_key(const struct suite_case *one)
@@ -281,6 +304,9 @@ static void write_failures(const struct suite_case *one, struct doc *doc)
         doc_print(doc, "%s", failure->detail);
         if (one->swarm && failure->runs > 1)
             write_schedules(failure, doc);
+        if (scenario_runs_user_code(&one->scenario))
+            suite_print_accept_flags(
+                STRS(suite_accept_argument(one, failure->cause, failure->cause_name)), doc);
     }
     if (runs > shown)
         doc_print(doc, "    and %s of failure\n", str_counted(runs - shown, "other kind"));

@@ -24,17 +24,19 @@ const char *suite_case_body(const struct suite *suite, const struct suite_case *
 const char *suite_replay_command(const struct suite *suite, const struct suite_case *one);
 /* Returns the line of the scenario's file that the failure refers to, or 1. */
 uint32_t suite_failure_line(const struct suite_case *one);
-/* Returns the scenario's name, or its file if it has no name. */
-const char *suite_plain_name(const struct suite_case *one);
-/* Returns the scenario's name, followed by its file if another test case has the same name. */
-const char *suite_name(const struct suite_case *one);
 /* Returns sentences that say which options the library ignores, and what was read from settings
  * files. */
 const char *suite_describe_ignored(const struct suite *suite);
 /* Returns sentences that say what was tested: which files an argument such as "library" stood for,
  * how many extra seeds the baseline checks needed, and what --quick, --only and --skip left out. */
 const char *suite_describe_scope(const struct suite *suite);
-/* Returns a sentence for each accepted rule that was violated. */
+/* Returns a clause such as "log-matching was violated in 3 runs". */
+const char *suite_describe_acceptance(const struct suite_accepted *accepted);
+/* Returns a sentence that names the accepted causes that did not occur, or "". */
+const char *suite_describe_unused_acceptances(const struct suite *suite);
+/* Adds the item unless the list has it. */
+void suite_add_once(struct strs *list, const char *item);
+/* Returns sentences on all accepted causes. */
 struct strs suite_describe_accepted(const struct suite *suite);
 
 #endif

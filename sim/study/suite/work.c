@@ -5,26 +5,38 @@
 #include "sim/base/paths.h"
 #include "sim/base/stopwatch.h"
 #include "sim/observe/judge/evidence.h"
+#include "sim/observe/run/verify.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/tally.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/swarm.h"
 
-/* The failures that this worker has put into words: of runs that fail alike, the lowest seed. */
+/* A failure that this worker has put into words, with its lowest seed and its shortest run. */
 struct worded {
     const struct suite_case *one;
     enum suite_kind kind;
-    const char *key;
-    uint64_t seed;
+    const char *key, *cause;
+    uint64_t seed, length_ns;
 };
 
 struct worker_state {
     struct run *run;
     struct evidence *evidence;
+    struct standstill standstill;
+    struct emitted first, second;  /* two runs of one seed of the user's code */
     struct run *worlds[SIDES_MAX]; /* for baselines */
     struct worded *worded;
     size_t worded_count, worded_room;
+};
+
+/* How a run ended, given the accepted causes. */
+struct run_outcome {
+    struct suite_finding finding; /* the first cause that is not accepted */
+    struct run_cause cause;       /* of the finding */
+    uint32_t *acceptances;        /* indexes of those that it needed */
+    uint32_t acceptance_count;
+    enum suite_kind cut_short_by; /* see struct suite_result */
 };
 
 void *suite_worker_open(void *context)
@@ -36,6 +48,15 @@ void *suite_worker_open(void *context)
     return state;
 }
 
+static void observe_for_words(void *context, const struct cluster_state *cluster)
+{
+    struct worker_state *state = context;
+    evidence_open(state->evidence, cluster);
+    standstill_open(&state->standstill, state->run, cluster);
+}
+
+/* ---- the outcome of a run ---- */
+
 static enum suite_kind kind_of(const struct run *run)
 {
     struct run_failure failure = run_failure(run);
@@ -44,79 +65,164 @@ static enum suite_kind kind_of(const struct run *run)
                                        : suite_kind_of(failure.verdict);
 }
 
-/* The line of the file that the key stands in. */
-static uint32_t line_of(const struct run *run)
+/* The line of the file that the cause stands in. */
+static uint32_t line_of(const struct run *run, const struct run_cause *cause)
 {
-    if (run->verdict == VERDICT_EXPECTATION)
-        return run_first_missed(run)->place.line;
-    if (run->verdict != VERDICT_UNDECIDED)
-        return 0;
-    if (run->end == RUN_MISSED_TARGET)
+    if (cause->check)
+        return cause->check->expectation->place.line;
+    if (cause->kind == SUITE_UNDECIDED && run->end == RUN_MISSED_TARGET)
         return run->scenario->items[run->cluster->missed_item - 1].place.line;
-    return run->doubt ? run->doubt->expectation->place.line : 0;
+    return 0;
 }
 
-/* Returns the lowest seed that this worker has described with the same failure, or UINT64_MAX. */
-static uint64_t *lowest_described_seed(struct worker_state *state, const struct suite_case *one,
-                                       enum suite_kind kind, const char *key)
+/* The run's own reason names its first cause, which the user has accepted. */
+static const char *later_cause_reason(const struct run *run, const struct run_cause *cause)
 {
-    for (size_t i = 0; i < state->worded_count; i++) {
-        struct worded *before = &state->worded[i];
-        if (before->one == one && before->kind == kind && strcmp(before->key, key) == 0)
-            return &before->seed;
+    const struct expectation_result *check = cause->check;
+    if (check)
+        return str("%s: wanted %s, got %s", check->expectation->text,
+                   check->bound ? check->bound->text : check->expectation->word, check->got_text);
+    if (cause->kind == SUITE_LIVENESS)
+        return str("liveness was violated: %s", run_liveness_reason(run));
+    if (cause->kind == SUITE_UNDECIDED && *run->why)
+        return str("%s", run->why);
+    return suite_cause_title(cause->type, cause->name);
+}
+
+static struct suite_finding finding_of(const struct run *run, const struct run_cause *cause,
+                                       bool is_first)
+{
+    const struct judge *first = &run->cluster->stream->judge;
+    const char *reason =
+        is_first ? run_reason_without_objectives(run) : later_cause_reason(run, cause);
+    if (cause->loses)
+        reason = cause->judge == first ? str("%s, and data was lost", reason)
+                                       : str("%s, and data was lost (%s at %s)", reason,
+                                             cause->name, str_at(cause->judge->at_ns));
+    return (struct suite_finding){
+        .kind = is_first ? kind_of(run) : cause->kind,
+        .cause = cause->type,
+        .loses = cause->loses,
+        .line = line_of(run, cause),
+        .length_ns = cause->judge ? cause->judge->at_ns : run->simulated_ns,
+        .texts = {[FINDING_KEY] = is_first ? str("%s", run_failure(run).key) : cause->name,
+                  [FINDING_CAUSE] = cause->name,
+                  [FINDING_REASON] = reason}};
+}
+
+static struct run_outcome outcome_of(const struct suite *suite, const struct suite_case *one,
+                                     const struct run *run)
+{
+    struct run_outcome outcome = {.finding.kind = SUITE_PASSED, .cut_short_by = SUITE_PASSED};
+    const struct run_causes causes = suite_run_causes(run);
+    for (const struct run_cause *cause = causes.items; cause < causes.items + causes.count;
+         cause++) {
+        const struct suite_accepted *accepted =
+            suite_find_acceptance(suite, one, cause->type, cause->name);
+        if (accepted) {
+            outcome.acceptances = str_scope_grow(outcome.acceptances, outcome.acceptance_count,
+                                                 sizeof *outcome.acceptances);
+            outcome.acceptances[outcome.acceptance_count++] =
+                (uint32_t)(accepted - suite->acceptances);
+            if (suite_cause_ends_run(cause->type) && cause->kind < outcome.cut_short_by)
+                outcome.cut_short_by = cause->kind;
+        } else if (outcome.finding.kind == SUITE_PASSED) {
+            outcome.cause = *cause;
+            outcome.finding = finding_of(run, cause, cause == causes.items);
+        }
     }
+    return outcome;
+}
+
+/* Lets the sweep and the baseline count a run whose causes are all accepted as passed. The harms of
+ * a run that was cut short come from that cause. */
+static void excuse(struct run *run, const struct run_outcome *outcome)
+{
+    if (!outcome->acceptance_count || outcome->finding.kind != SUITE_PASSED)
+        return;
+    run->verdict = VERDICT_PASS;
+    run->only_unjudged = false;
+    if (outcome->cut_short_by != SUITE_PASSED)
+        run->account.harms = 0;
+}
+
+/* ---- words ---- */
+
+static struct worded *find_worded(struct worker_state *state, const struct suite_case *one,
+                                  const struct suite_finding *finding)
+{
+    const char *key = finding->texts[FINDING_KEY], *cause = finding->texts[FINDING_CAUSE];
+    for (struct worded *at = state->worded; at < state->worded + state->worded_count; at++)
+        if (at->one == one && at->kind == finding->kind && strcmp(at->key, key) == 0 &&
+            strcmp(at->cause, cause) == 0)
+            return at;
     state->worded = make_room(state->worded, &state->worded_room, state->worded_count + 1,
                               sizeof *state->worded);
-    state->worded[state->worded_count] = (struct worded){one, kind, copy_text(key), UINT64_MAX};
-    return &state->worded[state->worded_count++].seed;
+    state->worded[state->worded_count] = (struct worded){
+        one, finding->kind, copy_text(key), copy_text(cause), UINT64_MAX, UINT64_MAX};
+    return &state->worded[state->worded_count++];
 }
 
-/* Lines for a person about the run that the report is of. */
-static const char *words_for(const struct suite *suite, const struct suite_case *one,
-                             const struct report *report, enum suite_kind kind)
+static void describe(const struct suite *suite, const struct suite_case *one,
+                     const struct worker_state *state, struct run_outcome *outcome)
+{
+    const struct report report = suite_report(suite, state->run, state->evidence);
+    const struct failed_run failed = {suite, one, &report, &state->standstill, &outcome->cause};
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    suite_write_failure(&failed, &doc);
+    outcome->finding.texts[FINDING_DETAIL] = str_take(doc_text(&doc));
+    suite_write_failure_briefly(&failed, &doc);
+    outcome->finding.texts[FINDING_BRIEF] = str_take(doc_text(&doc));
+    outcome->finding.described = true;
+}
+
+/* A run that did not repeat can be described only by its reason. */
+static void describe_unrepeated(const struct suite *suite, const struct suite_case *one,
+                                uint64_t seed, struct suite_finding *finding)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
-    if (kind == SUITE_CHANGED)
-        suite_write_change(suite, report, &doc);
-    else
-        suite_write_failure(suite, one, report, &doc);
-    return str_take(doc_text(&doc));
+    DOC_SAY(&doc, "A second run of this seed went differently.", .indent = 4);
+    suite_command_line("again", suite_seed_command(suite, one, seed), &doc);
+    finding->texts[FINDING_DETAIL] = finding->texts[FINDING_BRIEF] = str_take(doc_text(&doc));
+    finding->length_ns = NS_MAX; /* any run that repeats is a better example */
+    finding->described = true;
 }
 
-static const char *reason_for(const struct run *run, enum suite_kind kind)
+/* Returns a failure if the run of the own seed differs from its saved trace hash. */
+static struct suite_finding compare_with_golden(const struct suite *suite,
+                                                const struct worker_state *state)
 {
-    if (kind == SUITE_CHANGED)
-        return "the run differs from its saved trace hash";
-    return str("%s%s", run_reason_without_objectives(run),
-               IF(run_failure(run).loses, ", and data was lost"));
+    const struct report report = suite_report(suite, state->run, state->evidence);
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    uint64_t saved;
+    if (golden_compare(&report, &saved) != GOLDEN_DIFFERS)
+        return (struct suite_finding){.kind = SUITE_PASSED};
+    suite_write_change(suite, &report, &doc);
+    return (struct suite_finding){
+        .kind = SUITE_CHANGED,
+        .described = true,
+        .texts = {[FINDING_REASON] = "the run differs from its saved trace hash",
+                  [FINDING_DETAIL] = str_take(doc_text(&doc))}};
 }
 
-/* The own seed runs twice, side by side, and is compared with the accepted run. */
-static enum suite_kind try_own(struct worker_state *state, const struct suite_case *one,
-                               const struct scenario *scenario, const struct report *report)
-{
-    struct run_options options = {.subscribe = evidence_open, .context = state->evidence};
-    uint64_t accepted;
-    run_verify(state->run, scenario, scenario->seed, &options);
-    baseline_excuse_run(one->baseline, state->run, scenario->seed);
-    enum suite_kind kind = kind_of(state->run);
-    bool changed =
-        kind == SUITE_PASSED && !one->swarm && golden_compare(report, &accepted) == GOLDEN_DIFFERS;
-    return changed ? SUITE_CHANGED : kind;
-}
+/* ---- results ---- */
 
-static void pack(struct bytes *result, const struct suite_result *head, const char *key,
-                 const char *reason, const char *detail)
+/* Packs the head, and those of the findings that are failures. */
+static void pack(struct bytes *result, struct suite_result head,
+                 const struct suite_finding *findings, size_t count)
 {
-    struct suite_result fixed = *head;
-    fixed.key_size = (uint32_t)strlen(key) + 1;
-    fixed.reason_size = (uint32_t)strlen(reason) + 1;
-    fixed.detail_size = detail ? (uint32_t)strlen(detail) + 1 : 0;
-    bytes_add(result, &fixed, sizeof fixed);
-    bytes_add(result, key, fixed.key_size);
-    bytes_add(result, reason, fixed.reason_size);
-    if (detail)
-        bytes_add(result, detail, fixed.detail_size);
+    for (size_t i = 0; i < count; i++)
+        head.finding_count += findings[i].kind != SUITE_PASSED;
+    bytes_add(result, &head, sizeof head);
+    for (const struct suite_finding *one = findings; count > 0; one++, count--) {
+        if (one->kind == SUITE_PASSED)
+            continue;
+        bytes_add(result, one, sizeof *one);
+        for (size_t i = 0; i < FINDING_TEXTS; i++) {
+            const char *text = one->texts[i] ? one->texts[i] : "";
+            bytes_add(result, text, strlen(text) + 1);
+        }
+    }
 }
 
 /* They point to constants and to the scenario, which a forked worker shares with its parent. */
@@ -149,12 +255,12 @@ static void pack_harms(const struct run *run, uint32_t harms, struct bytes *resu
 static void work_baseline(struct worker_state *state, const struct suite_case *one, uint64_t number,
                           struct bytes *result)
 {
-    struct suite_result head = {.kind = SUITE_PASSED};
+    struct suite_result head = {.cut_short_by = SUITE_PASSED};
     struct bytes values = {0};
     uint64_t began_ns = wall_ns();
     runs_work(one->baseline->runs, state->worlds, number, NULL, &values);
     head.work_ns = wall_ns() - began_ns;
-    pack(result, &head, "", "", NULL);
+    pack(result, head, NULL, 0);
     bytes_add(result, values.data, values.size);
     free(values.data);
 }
@@ -185,55 +291,114 @@ static struct suite_refusals refusals_of(const struct run *run, enum suite_kind 
                                    other};
 }
 
-/* A seed of the sweep runs again when it failed, for the records that show why. If only its
- * liveness could not be judged, the sweep as a whole decides. */
+/* ---- running ---- */
+
+/* The user's code may not repeat a run, so its records are kept to show the first difference. */
+static struct run_options keeping(const struct scenario *scenario, struct emitted *records,
+                                  const struct run_options *options)
+{
+    return scenario_runs_user_code(scenario) ? emitted_watch(records, options) : *options;
+}
+
+/* Runs the seed again. Returns false, and makes the run nondeterministic, if it went differently.
+ */
+static bool repeat(struct worker_state *state, const struct run_options *options)
+{
+    const struct run_options second = keeping(state->run->scenario, &state->second, options);
+    if (run_repeat(state->run, &second))
+        return true;
+    const char *difference = emitted_difference(&state->first, &state->second);
+    if (difference)
+        sentence_copy(state->run->why, str("%s; %s", difference, state->run->why));
+    return false;
+}
+
+/* The own seed runs twice, side by side. Another seed runs again if it is the best example of a
+ * failure so far, for the records that show why. So does a run with an accepted cause, which might
+ * otherwise hide that it does not repeat. If only a seed's liveness could not be judged, the sweep
+ * as a whole decides. Sets `unrepeated` to the failure of a first run that went differently. */
+static struct run_outcome run_seed(const struct suite *suite, struct worker_state *state,
+                                   const struct scenario *scenario, uint64_t job,
+                                   struct suite_finding *unrepeated)
+{
+    struct run *run = state->run;
+    const struct suite_case *one = suite_case_of(suite, job);
+    bool own = job == one->first_job;
+    uint64_t seed = own ? scenario->seed : suite_seed_of(one, job);
+    const struct run_options plain = {.yardstick = suite_job_counts_for_baseline(one, job)
+                                                       ? one->baseline->runs->yardstick
+                                                       : NULL};
+    const struct run_options observed = {
+        .yardstick = plain.yardstick, .subscribe = observe_for_words, .context = state};
+    const struct run_options first = keeping(scenario, &state->first, own ? &observed : &plain);
+    (own ? run_verify : run_execute)(run, scenario, seed, &first);
+    baseline_excuse_run(one->baseline, run, seed);
+    struct run_outcome outcome = outcome_of(suite, one, run);
+    if (!own && run->only_unjudged)
+        outcome.finding.kind = SUITE_PASSED;
+    bool failed = outcome.finding.kind != SUITE_PASSED;
+    struct worded *best = failed && !own ? find_worded(state, one, &outcome.finding) : NULL;
+    bool is_best = best && (seed < best->seed || outcome.finding.length_ns < best->length_ns);
+    if (is_best || (!failed && outcome.acceptance_count)) {
+        bool repeats = repeat(state, &observed);
+        if (repeats)
+            baseline_excuse_run(one->baseline, run, seed);
+        if (failed && !repeats) {
+            *unrepeated = outcome.finding;
+            describe_unrepeated(suite, one, seed, unrepeated);
+        }
+        const struct run_outcome second = outcome_of(suite, one, run);
+        if (failed && repeats) {
+            best->seed = min_u64(best->seed, seed);
+            best->length_ns = min_u64(best->length_ns, outcome.finding.length_ns);
+        } else {
+            outcome = second;
+        }
+    } else if (!own) {
+        return outcome;
+    }
+    if (outcome.finding.kind != SUITE_PASSED)
+        describe(suite, one, state, &outcome);
+    return outcome;
+}
+
+static void note_own_run(const struct suite_case *one, const struct run *run,
+                         struct suite_result *head)
+{
+    head->harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
+    head->stated = run->verdict == VERDICT_PASS ? 0 : run_judgement(run).subject.harms;
+    head->restated = restated_harms(run, head->harms);
+    head->silence = silent_node_find(run->silence, run->cluster);
+    head->excused = !one->swarm && run->account.excused;
+    head->outweighed = run->account.outweighed;
+    head->unexpected = head->harms & account_unexpected(&run->account);
+}
+
 static void work_seed(const struct suite *suite, struct worker_state *state,
                       const struct scenario *scenario, uint64_t job, struct bytes *result)
 {
     struct run *run = state->run;
     const struct suite_case *one = suite_case_of(suite, job);
-    struct run_options options = {.subscribe = evidence_open, .context = state->evidence};
-    struct report report = suite_report(suite, run, state->evidence);
-    struct suite_result head = {.own = job == one->first_job};
     uint64_t began_ns = wall_ns();
-    const char *reason = "", *detail = NULL;
-    uint64_t seed = suite_seed_of(one, job);
-    if (suite_job_counts_for_baseline(one, job))
-        options.yardstick = one->baseline->runs->yardstick;
-    if (head.own) {
-        head.kind = try_own(state, one, scenario, &report);
-        head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
-        head.stated = run->verdict == VERDICT_PASS ? 0 : run_judgement(run).subject.harms;
-        head.restated = restated_harms(run, head.harms);
-        head.silence = silent_node_find(run->silence, run->cluster);
-        head.excused = !one->swarm && run->account.excused;
-        head.outweighed = run->account.outweighed;
-        head.unexpected = head.harms & account_unexpected(&run->account);
-    } else {
-        run_execute(run, scenario, seed, &(struct run_options){.yardstick = options.yardstick});
-        baseline_excuse_run(one->baseline, run, seed);
-        head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
-    }
-    struct run_failure failure = run_failure(run);
-    uint64_t *lowest = lowest_described_seed(state, one, head.kind, failure.key);
-    if (head.kind != SUITE_PASSED && (head.own || seed < *lowest)) {
-        reason = reason_for(run, head.kind);
-        if (head.own || run_repeat(run, &options)) {
-            *lowest = head.own ? *lowest : seed;
-            baseline_excuse_run(one->baseline, run, seed);
-        } else {
-            head.kind = SUITE_NONDETERMINISTIC;
-            failure = run_failure(run);
-            reason = reason_for(run, head.kind);
-        }
-        detail = words_for(suite, one, &report, head.kind);
-    }
-    head.line = one->swarm ? 0 : line_of(run);
-    head.changes = refusals_of(run, head.kind);
-    head.loses = failure.loses;
+    struct suite_finding findings[] = {{.kind = SUITE_PASSED}, {.kind = SUITE_PASSED}};
+    const struct run_outcome outcome = run_seed(suite, state, scenario, job, &findings[1]);
+    struct suite_result head = {.own = job == one->first_job,
+                                .acceptance_count = outcome.acceptance_count,
+                                .cut_short_by = outcome.cut_short_by};
+    findings[0] = outcome.finding;
+    if (head.own && !one->swarm && findings[0].kind == SUITE_PASSED)
+        findings[0] = compare_with_golden(suite, state);
+    for (size_t i = 0; one->swarm && i < countof(findings); i++)
+        findings[i].line = 0; /* it has no file */
+    head.changes = refusals_of(run, findings[0].kind);
+    excuse(run, &outcome);
+    if (head.own)
+        note_own_run(one, run, &head);
     note_accepted(run, &head);
     size_t head_at = result->size;
-    pack(result, &head, failure.key, reason, detail);
+    pack(result, head, findings, countof(findings));
+    for (uint32_t i = 0; i < outcome.acceptance_count; i++)
+        bytes_add(result, &outcome.acceptances[i], sizeof outcome.acceptances[i]);
     if (head.own)
         pack_results(run, result);
     pack_harms(run, head.harms, result);
@@ -247,17 +412,30 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
            sizeof work_ns);
 }
 
-static void pack_failure(struct bytes *result, enum suite_kind kind, const char *reason)
+static void pack_failure(struct bytes *result, struct suite_finding finding)
 {
-    pack(result, &(struct suite_result){.kind = kind}, "", reason, "");
+    finding.described = true;
+    pack(result, (struct suite_result){.cut_short_by = SUITE_PASSED}, &finding, 1);
+}
+
+/* No command replays a brief run, so the difference is all that can be shown. */
+static struct suite_finding brief_difference(const struct run *run)
+{
+    struct suite_finding finding = finding_of(run, suite_run_causes(run).items, true);
+    finding.length_ns = NS_MAX;
+    finding.texts[FINDING_REASON] =
+        str("a shortened run of schedule %s gave two different runs: %s", str_count(run->seed),
+            run->why);
+    return finding;
 }
 
 /* Most clusters recover soon, and the long calm of their schedule would only cost time. Returns
  * false, without a result, if the full run is needed. A failure that does not repeat is reported
  * here, because the full run might pass. */
-static bool work_briefly(const struct suite *suite, struct run *run, uint64_t seed,
+static bool work_briefly(const struct suite *suite, struct worker_state *state, uint64_t seed,
                          struct bytes *result)
 {
+    struct run *run = state->run;
     const struct run_options brief = {.stops_at_duration = true};
     uint64_t began_ns = wall_ns();
     struct scenario scenario;
@@ -266,14 +444,14 @@ static bool work_briefly(const struct suite *suite, struct run *run, uint64_t se
         return false;
     bool done = suite_generate_random_scenario(suite->settings, seed, true, &scenario, &error);
     if (done) {
-        run_execute(run, &scenario, seed, &brief);
-        struct suite_result head = {.kind = SUITE_PASSED, .work_ns = wall_ns() - began_ns};
+        const struct run_options first = keeping(&scenario, &state->first, &brief);
+        run_execute(run, &scenario, seed, &first);
+        struct suite_result head = {.cut_short_by = SUITE_PASSED, .work_ns = wall_ns() - began_ns};
         note_accepted(run, &head);
         if (run->verdict == VERDICT_PASS)
-            pack(result, &head, "", "", NULL);
-        else if (scenario_runs_user_code(&scenario) && !run_repeat(run, &brief))
-            pack_failure(result, SUITE_NONDETERMINISTIC,
-                         str("schedule %s gave two different runs: %s", str_count(seed), run->why));
+            pack(result, head, NULL, 0);
+        else if (scenario_runs_user_code(&scenario) && !repeat(state, &brief))
+            pack_failure(result, brief_difference(run));
         else
             done = false;
     }
@@ -289,12 +467,13 @@ static void work_schedule(const struct suite *suite, struct worker_state *state,
     struct scenario scenario;
     struct error error;
     uint64_t seed = suite_seed_of(one, job);
-    if (job != one->first_job && work_briefly(suite, state->run, seed, result))
+    if (job != one->first_job && work_briefly(suite, state, seed, result))
         return;
     if (suite_generate_random_scenario(suite->settings, seed, false, &scenario, &error))
         work_seed(suite, state, &scenario, job, result);
     else
-        pack_failure(result, SUITE_REFUSED, error.text);
+        pack_failure(result, (struct suite_finding){.kind = SUITE_REFUSED,
+                                                    .texts[FINDING_REASON] = error.text});
     scenario_close(&scenario);
 }
 

@@ -1,0 +1,42 @@
+/* Says why a run failed, in a form that is the same in every scenario, and which of these causes
+ * the user has accepted with --accept. A run can have several causes, and fails unless each of them
+ * is accepted. */
+#ifndef SIM_STUDY_SUITE_CAUSE_H
+#define SIM_STUDY_SUITE_CAUSE_H
+
+#include "sim/study/suite/cases.h"
+
+struct run_cause {
+    enum failure_cause type;
+    const char *name;                       /* the rule, message, check or harm */
+    enum suite_kind kind;                   /* the outcome that it gives a test case */
+    bool loses;                             /* committed data */
+    const struct judge *judge;              /* of a rule, message or crash */
+    const struct expectation_result *check; /* the check that shows it, or NULL */
+};
+
+/* Belongs to the string scope, and points into the run. */
+struct run_causes {
+    struct run_cause *items;
+    size_t count;
+};
+
+/* Returns the causes of a run, of which the first decided its verdict; none if it passed. A check
+ * is left out if the early end of the run or its lack of a leader explains it. */
+struct run_causes suite_run_causes(const struct run *run);
+/* Returns true if nothing was tested after a cause of this type. */
+bool suite_cause_ends_run(enum failure_cause type);
+/* Returns a clause such as "the check transfers.done failed". */
+const char *suite_cause_title(enum failure_cause type, const char *name);
+/* Returns the argument of --accept for this cause in this test case, or "" if there is none. */
+const char *suite_accept_argument(const struct suite_case *one, enum failure_cause type,
+                                  const char *name);
+
+/* Adds an argument of --accept, after all scenarios. Fails if no cause can have that name. */
+bool suite_accept(struct suite *suite, const char *argument, struct error *error);
+/* Returns the entry of suite->acceptances that covers the cause, or NULL. */
+struct suite_accepted *suite_find_acceptance(const struct suite *suite,
+                                             const struct suite_case *one, enum failure_cause type,
+                                             const char *name);
+
+#endif

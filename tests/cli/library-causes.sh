@@ -1,0 +1,143 @@
+# Tests `raftsim test` on a Raft library that has several bugs: one block per cause, and --accept for each kind of cause.
+. tests/cli/lib/libraries.sh
+# Turn off leak detection, because raftsim never frees a node whose library has crashed.
+export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0
+
+# Prints a sed script that makes the library run some C code in every step. Arguments: the code.
+in_every_step() { printf 's/^    node->now_ns = input->now_ns;/& %s/\n' "$1"; }
+# Prints the flags that the last output offers, as a shell would get them if they were pasted.
+offered_flags() { sed -nE 's/^ +(known +)?(--accept .*)/\2/p' "$folder/out" | sed 's/ \\$//' | tr '\n' ' '; }
+has_blocks() { [ "$(grep -cE '^[0-9]+\. ' "$folder/out")" = "$1" ]; }
+# Tests libbuggy.so with the flags in $flags. Arguments: claim, exit status, other arguments of `test`.
+test_buggy() { eval "expect \"\$1\" \"\$2\" \"\$program\" test \"\${@:3}\" --backend \"\$folder/libbuggy.so\" $flags"; }
+
+calm='"duration": "2s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}'
+crash='"timeline": [{"at": "1s", "do": "crash", "node": "leader"}]'
+plan calm "{$calm}"
+plan one "{$calm, $crash, \"sweep\": {\"seeds\": \"1..3\"}}"
+plan two "{$calm, $crash}"
+three=("$folder/calm.json" "$folder/one.json" "$folder/two.json")
+
+# ---- a library's own message ----
+
+flags=
+# The messages differ only after 150 bytes, and the first would run a command if a shell saw it unquoted.
+build_library buggy "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
+$(in_every_step 'char why[300]; sprintf(why, "%0150d it\\047s $(touch '"${folder//\//\\/}"'\/ran) at %llu: %s", 0, (unsigned long long)node->now_ns, node->start.check_quorum ? "other" : "known"); memset(why, 120, 150); if (node->state.term > 1 \&\& node->now_ns > 1000000000) node->host->fail(node->sim, why);')"
+test_buggy "a library fails with one message in two scenarios" 3 "${three[@]}" --junit "$folder/junit.xml"
+holds "  which is one block" has_blocks 1
+tells "  with the count and the scenarios" '4 runs in one and two. The shortest is seed'
+holds "  while JUnit keeps an entry for each" test "$(grep -c '<failure ' "$folder/junit.xml")" = 2
+flags=$(offered_flags)
+test_buggy "the printed flag accepts it" 0 "${three[@]}"
+holds "  and stays text in a shell" test ! -e "$folder/ran"
+holds "  the verdict counts the untested runs" judged PASS '5 of 6 runs ended at an accepted cause'
+test_buggy "a message that differs only at its end still fails" 3 "${three[@]}" --set cluster.raft.check_quorum=true
+test_buggy "a test whose runs all end at an accepted cause fails" 3 "$folder/one.json" "$folder/two.json"
+holds "  and says so" judged FAIL 'every run ended at an accepted cause'
+build_library buggy ''
+test_buggy "a fixed library passes with the flag" 0 "${three[@]}"
+tells "  which is named as needless" 'Accepted, but did not occur in this test:' 'known'
+
+flags=
+build_library buggy "s/^#include <stdlib.h>/#include <assert.h>\\n&/
+$(in_every_step 'assert(node->state.term < 2 || node->now_ns < 1000000000);')"
+test_buggy "an assertion is a message" 3 "${three[@]}"
+flags=$(offered_flags | sed -E 's/buggy.c:[0-9]+/buggy.c:N/')
+test_buggy "  whose line number may be written as N" 0 "${three[@]}"
+
+# ---- causes of one scenario ----
+
+flags=
+build_library buggy "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
+$(in_every_step 'if (node->state.term > 1 \&\& node->now_ns > 1000000000) { fputs("chatter\\n", stderr); raise(SIGSEGV); }')"
+test_buggy "a library crashes after some unrelated output" 3 "${three[@]}"
+holds "  which is no message, so each flag names a scenario" says_like "--accept 'one:crash=crashed .* --accept 'two:crash=crashed "
+flags=$(offered_flags | sed -E "s/--accept 'two:[^']*'//g")
+test_buggy "  and one scenario's flag does not cover the other" 3 "${three[@]}"
+tells "  which alone fails" '2 passed, 1 failed'
+
+flags=
+build_library buggy 's/return agree > voters \/ 2 /&+ (values == node->granted) /'
+plan stuck "{$calm, $crash, \"windows\": {\"early\": [\"0s\", \"900ms\"], \"late\": [\"1500ms\", \"2s\"]},
+    \"expect\": {\"liveness\": \"holds\", \"availability@late\": \">= 99%\", \"leaders.count@early\": \"== 0\"}}"
+test_buggy "a library elects no leader" 4 "$folder/calm.json" "$folder/stuck.json"
+tells "  and its block shows each node" 'all have the voters n1, n2 and n3' 'that is a quorum, but it did not become leader' \
+    '--accept stuck:no-leader'
+flags=$(offered_flags)
+test_buggy "accepting that does not hide a check of the same run that failed earlier" 1 "$folder/calm.json" "$folder/stuck.json"
+tells "  which gets its own flag" '--accept stuck:leaders.count@early'
+flags+=$(offered_flags)
+test_buggy "  unlike a check that only lacked the leader" 0 "$folder/calm.json" "$folder/stuck.json"
+
+build_library buggy ''
+plan checks "{$calm, \"expect\": {\"leaders.count\": \"== 0\", \"availability\": \"== 0%\"}}"
+flags='--accept checks:leaders.count'
+test_buggy "an accepted check does not hide another" 1 "$folder/checks.json"
+holds "  which is the reason" judged FAIL availability
+flags+=' --accept checks:availability'
+test_buggy "a missed check ends no run, so a test may pass with it" 0 "$folder/checks.json"
+refused "a lack of a leader needs a scenario" 'SCENARIO:CAUSE' test "$folder/checks.json" --accept no-leader
+refused "an unknown scenario is refused" 'did you mean "checks"' test "$folder/checks.json" --accept cheks:no-leader
+refused "so is an unknown check" 'did you mean "availability"' test "$folder/checks.json" --accept checks:availabilty
+refused "and an empty message" 'message=TEXT' test "$folder/checks.json" --accept message=
+
+# ---- two different runs ----
+
+flags=
+build_library buggy "$(in_every_step 'static int calls; if (input->kind == RAFTSIM_TIME \&\& leads \&\& ++calls % 7 == 0) propose(node, (struct entry){.kind = RAFTSIM_EMPTY});')"
+flags='--accept checks:leaders.count --accept checks:availability'
+test_buggy "an accepted cause does not excuse two different runs" 5 "$folder/checks.json" "$folder/calm.json" --runs 4 --jobs 1
+holds "  whose first difference is shown" says_like 'two different runs: record [0-9,]+ differs'
+holds "  without a flag" lacks ' --accept'
+flags=
+test_buggy "two different runs hide no other failure" 5 "$folder/checks.json" "$folder/calm.json" --runs 4 --jobs 1
+tells "  which has its own block" 'the check leaders.count failed'
+
+# ---- a program's message ----
+
+sed -E 's/^( +)(.*json\.loads.*)/\1\2\n\1assert question.get("term", 0) < 2 or question["now"] < 10**9/' $example/minimal.py >"$folder/node.py"
+chmod +x "$folder/node.py"
+expect "a program fails with an exception" 3 "$program" test "$folder/calm.json" "$folder/two.json" --backend "$folder/node.py"
+holds "  which is its message, with its place" says_like "--accept 'message=AssertionError \(node.py, line [0-9]+"
+
+# ---- the scenarios for transfers and snapshots ----
+
+early_timeout_now='s/^    if \(to && node->match\[to\] == node->last\)/    if (to \&\& node->now_ns == node->transfer_ns)/
+s/^    else if \(kind == RAFTSIM_TIMEOUT_NOW && message->term == node->state.term/& \&\& node->stored == node->last/'
+keeps_newer_log='s/at\(node, index\)->term == snapshot->body.log_term/at(node, index)->term >= snapshot->body.log_term/'
+build_library buggy "$early_timeout_now"
+test_buggy "a transfer must succeed under load" 1 transfer-under-load --runs 4
+flags=$(offered_flags)
+test_buggy "  unless its check is accepted" 0 transfer-under-load --runs 4
+flags=
+build_library buggy "$keeps_newer_log"
+test_buggy "a log of a newer term must give way to a snapshot" 3 snapshot-of-an-older-term --runs 4
+tells "  or data is lost" 'data was lost'
+test_buggy "  which the swarm finds too" 3 swarm --runs 200
+
+# ---- five bugs at once ----
+
+five="s/^#include <stdlib.h>/#include <assert.h>\\n&/
+s/^        node->host->restore.*/& assert(index % 16 != 0);/
+s/vote->index >= node->last/vote->index >= node->last + (node->state.term > 8)/
+s/if \\(message->index > node->match\\[peer\\]\\)//
+$early_timeout_now
+$keeps_newer_log"
+some=(library --runs 2 --only 'snapshot*,transfer-under-load,node-down-*,storm-of-cuts,reads-without-delay,swarm')
+[ -z "${THOROUGH-}" ] || some=(library)
+build_library buggy "$five"
+test_buggy "a library with five bugs fails" 3 "${some[@]}"
+holds "  in at most 80 lines" test "$(wc -l <"$folder/out")" -le 80
+holds "  whose first screen lists the causes, lost data first" says_like \
+    '^FAIL [^.]* 1\. [^.]*data was lost .*the library failed: buggy.c.* had no working leader .* transfers.done failed .*1\. [0-9]+ runs? in'
+for _ in $(seq 30); do
+    [ -n "$(offered_flags)" ] || break
+    flags+=$(offered_flags)
+    eval "\"\$program\" test \"\${some[@]}\" --backend \"\$folder/libbuggy.so\" $flags" >"$folder/out" 2>"$folder/err"
+done
+test_buggy "  and passes once no printed flag is new" 0 "${some[@]}"
+build_library buggy "$five
+s/^    broadcast_append\\(node\\);\$/& assert(node->read_count == 0);/"
+test_buggy "a sixth bug then fails it" 3 "${some[@]}"
+tells "  as a new cause" 'read_count == N'
