@@ -130,7 +130,7 @@ build_library buggy "$five"
 test_buggy "a library with five bugs fails" 3 "${some[@]}"
 holds "  in at most 80 lines" test "$(wc -l <"$folder/out")" -le 80
 holds "  whose first screen lists the causes, lost data first" says_like \
-    '^FAIL [^.]* 1\. [^.]*data was lost .*the library failed: buggy.c.* had no working leader .* transfers.done failed .*1\. [0-9]+ runs? in'
+    '^FAIL [^.]* 1\. [^.]*data was lost .*the library failed: .*Assertion.* had no working leader .* transfers.done failed .*1\. [0-9]+ runs? in'
 for _ in $(seq 30); do
     [ -n "$(offered_flags)" ] || break
     flags+=$(offered_flags)

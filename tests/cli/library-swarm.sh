@@ -66,7 +66,7 @@ holds "  by the reads that follow a storm" said 'read.count@calm'
 
 if beyond_sample; then
     for jobs in 1 3; do
-        "$program" test swarm --backend "$folder/libdeaf.so" --jobs $jobs >"$folder/by$jobs"
+        "$program" test swarm --backend "$folder/libdeaf.so" --jobs $jobs -v >"$folder/by$jobs"
     done
     holds "a swarm that keeps failing ends early" grep -q '(100 of [0-9][0-9][0-9] seeds' "$folder/by1"
     holds "  at the same seed for any number of workers" diff <(stable_output "$folder/by1") <(stable_output "$folder/by3")
