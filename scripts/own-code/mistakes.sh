@@ -45,7 +45,7 @@ plant()
     [ $# -gt 4 ] || set -- "$@" library --runs 2
     patch_and_test "${@:4}"
     local result="missed (exit status $status)"
-    sed -nE '/^(FAIL|UNDECIDED)  [^0-9]/,$p' "$folder/page" | head -10 >"$folder/first"
+    sed -nE '/^(1\. |(FAIL|UNDECIDED)  [^0-9])/,$p' "$folder/page" | head -10 >"$folder/first"
     if [[ $status = [134] ]] && [ "${seconds%.*}" -lt 10 ]; then
         found=$((found + 1)) result="found, but not explained"
         if tr -s ' \n' ' ' <"$folder/first" | grep -Eq "$3"; then

@@ -57,7 +57,7 @@ expect "  its shrunk storm fails" 1 replay_shrunk bug
 expect "  but not with a sound library" 0 replay_shrunk sound
 
 build_library bug 's/agree > voters/agree >= voters/'
-expect "a test of a library that breaks a rule" 3 test_random_scenarios 20 --backend "$folder/libbug.so"
+expect "a test of a library that breaks a rule" 3 test_random_scenarios 20 -v --backend "$folder/libbug.so"
 holds "  ends with one shrunk failure" [ "$(grep -c '^SHRUNK' "$folder/out")" -eq 1 ]
 save_shrunk_command
 expect "  whose command fails" 3 replay_shrunk bug

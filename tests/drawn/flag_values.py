@@ -64,7 +64,8 @@ class Case:
         kraft = "kraft" in str(self.scenario.get("cluster"))
         return {
             "--objective LIMIT": ["client.wait_ms.p99<=5s", "failover_ms<=1ms", "availability>=50%"],
-            "--accept RULE": self.rules, "--advice-seeds N": [1, 2], "--at TIME": ["1ms", "1.5s", "3s"],
+            "--accept RULE": self.rules, "--accept CAUSE": self.rules,
+            "--advice-seeds N": [1, 2], "--at TIME": ["1ms", "1.5s", "3s"],
             "--backend FILE": [USER_CODE["--backend"]], "--both PATH=VALUE": CHANGES, "--brokers N": [3, 6],
             "--replicas N": [2, 3], "--curves FILE": ["curves.json"],
             "--budget TIME": ["1ms", "30ms"], "--color WHEN": ["always", "never", "auto"],
