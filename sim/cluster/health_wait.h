@@ -3,8 +3,7 @@
 #ifndef SIM_CLUSTER_HEALTH_WAIT_H
 #define SIM_CLUSTER_HEALTH_WAIT_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "sim/base/interval.h"
 
 /* Why a cluster is not healthy. A reason can cause those below it, so the first one is reported. */
 enum health_status {
@@ -40,6 +39,9 @@ struct health_wait {
     bool is_last;      /* the item has had all its turns, and waits for the last node to recover */
     bool is_healthy;   /* at the latest check, though perhaps not for long enough */
     struct health_obstacle obstacle; /* the latest one */
+    /* Each lasts from when waiting delayed an action until no item is held back or between its
+     * turns, the last turn has ended, and the nodes that it restarted have recovered. */
+    struct intervals delays;
 };
 
 /* At the end of a run: returns true if a waiting item did not get through its turns. */

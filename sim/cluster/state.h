@@ -55,6 +55,9 @@ struct node_state {
     bool returns;         /* its stop has ended, but its process exits before it starts again */
     uint8_t departure;    /* enum departure */
     uint32_t incarnation; /* how many times the node has started */
+    /* When its latest process finishes starting, if that takes time and began during the run. It is
+     * 0 if the process ended before, and on real servers. */
+    uint64_t ready_ns;
     /* While `held` is set, the time at which the pause or blocking began. For blocking, this is
      * earlier than the time at which `held` was set. */
     uint64_t held_since_ns;

@@ -193,6 +193,7 @@ bool expectation_is_strict(const struct expectation *expectation);
 #define OBJECTIVES_KEY "objectives"
 #define NEEDLESS_OBJECTIVE "needless_per_month"
 enum { OBJECTIVES_MAX = 16 }; /* bounds of all objectives together */
+enum { WINDOWS_MAX = 100 };
 bool objective_is_needless(const struct expectation *objective);
 
 /* Names of safety rules or of harms: sim/observe/run/expectation.c knows and checks them. */

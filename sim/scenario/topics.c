@@ -356,6 +356,16 @@ void elector_default(struct scenario *scenario)
               : elector_fixed.options;
 }
 
+/* systemd's default pause before a restart. Much faster loops would use up a run's events. */
+#define RESTART_CYCLE_MIN_NS (100 * NS_PER_MS)
+
+/* Returns how often a supervisor restarts a broker that cannot register. */
+static uint64_t restart_cycle_ns(const struct scenario *scenario)
+{
+    return scenario->restart_after_ns + distribution_median(&scenario->startup) +
+           broker_registration_ns(&scenario->elector_options);
+}
+
 bool read_elector(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
@@ -388,6 +398,12 @@ bool read_elector(struct reader *reader, const cJSON *value, void *member)
         default_by_version(scenario, value);
     if (!times->registration_ns && json_member(value, "registration"))
         return refuse_value(reader, json_member(value, "registration"), "expected a time above 0");
+    if (scenario->restarts_exited && restart_cycle_ns(scenario) < RESTART_CYCLE_MIN_NS)
+        return refuse_value(reader, json_member(value, "registration"),
+                            "a broker would exit and restart every %s; raise this or "
+                            "cluster.restart_after to at least %s",
+                            short_duration(restart_cycle_ns(scenario)).text,
+                            short_duration(RESTART_CYCLE_MIN_NS).text);
     return scenario->elector_options.timeout_ns > 0 || !json_member(value, "timeout") ||
            refuse_value(reader, json_member(value, "timeout"), "expected a time above 0");
 }

@@ -177,22 +177,6 @@ static const char *describe_start_in_older_term(const struct scenario *scenario)
     return "";
 }
 
-/* Waiting for a healthy cluster can delay an outage past a time that the user wrote. */
-static const char *describe_times_that_do_not_wait(const struct scenario *scenario)
-{
-    bool client_stops = false;
-    for (uint32_t i = 0; i < scenario->client_count; i++)
-        client_stops |=
-            min_u64(scenario->clients[i].until_ns, scenario->clients[i].read.until_ns) != NS_MAX;
-    struct strs times = {0};
-    strs_add(&times, IF(scenario->window_count, "a window ends"));
-    strs_add(&times, IF(client_stops, "a client stops (\"until\")"));
-    return IF(scenario->waits_for_health && times.count,
-              "\"healthy_for\" can delay an action until after %s. Checks that depend on that "
-              "time then miss the action's outage.",
-              strs_join(times, " or "));
-}
-
 static const char *describe_newer_preset(const struct scenario *scenario)
 {
     return preset_alias_describe_newer(scenario->preset_alias);
@@ -368,7 +352,6 @@ static const struct note {
     {"nodes-without-zone", describe_nodes_without_zone},
     {"nodes-left-out", describe_nodes_left_out},
     {"one-way-link", describe_one_way_link},
-    {"times-do-not-wait", describe_times_that_do_not_wait},
     {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
     {"default-elector", describe_default_elector},

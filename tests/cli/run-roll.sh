@@ -58,12 +58,6 @@ claim "a roll finishes on a user's Raft that never reports its leader" 0 raft "$
     --set cluster.raft.preset=paper --set cluster.startup=1s --backend "$folder/libmute.so"
 claim "a roll finishes with a user's elector" 0 kafka "$all_turns and .harms == []" --elector examples/own-elector/elector.py
 
-noted='any(.notes[]?; .name == "times-do-not-wait")'
-claim "a client that stops can miss a delayed turn, which a note says" 0 raft "$noted" \
-    --set 'clients[0].propose.until=30s'
-claim "  and so can a window" 0 raft "$noted" --set 'windows={"roll": ["10s", "30s"]}'
-claim "  but other rolls get no note" 0 raft "$noted | not"
-
 # ---- shares and rates ----
 
 late=(--set 'timeline[1]={"at": "11s", "do": "pause", "node": "all", "for": "9s", "healthy_for": "0s"}')
@@ -138,6 +132,9 @@ for action in crash stop disk-full remove-node; do
     claim "the supervisor does not undo $action" 0 raft ".trace_hash == $hash" "${fault[@]}" --set cluster.restart_after=1s
 done
 
+refused "a broker that would restart thousands of times per second is refused" 'would exit and restart every 1 ms' \
+    run "$folder/exits.json" --set cluster.restart_after=0s --set cluster.startup=0s --set elector.registration=1ms
+
 wiped=(--set cluster.startup=0s --set 'timeline=[{"at": "5s", "do": "wipe", "node": "n2"},
     {"at": "8s", "do": "remove-node", "node": "n2"}]')
 hash=$("$program" run "$folder/raft.json" "${wiped[@]}" --format json | jq .trace_hash)
@@ -150,9 +147,18 @@ refused "a roll needs every or healthy_for" 'or "healthy_for"' run "$folder/raft
 expect "a baseline of a roll is saved" 0 "$program" baseline save "$folder/raft.json" --runs 10
 sed -i 's/"healthy_for": "2s"/"healthy_for": "3s"/' "$folder/raft.json"
 expect "  and another healthy_for is another timeline" 2 "$program" baseline check "$folder/raft.json"
+sed -i 's/"healthy_for": "3s"/"healthy_for": "2s"/' "$folder/raft.json"
+expect "  but the same one passes" 0 "$program" baseline check "$folder/raft.json"
+jq '.cluster.restart_after = "10s" | .clients = [{produce: {topic: "t", every: "1s"}}] | .timeline[0].at = "10s" |
+    .timeline[1] = {at: "10s", do: "restart", node: "b1"}' "$folder/exits.json" >"$folder/saved.json"
+expect "a baseline with a supervisor is saved" 0 "$program" baseline save "$folder/saved.json" --runs 10
+expect "  and passes unchanged" 0 "$program" baseline check "$folder/saved.json"
+sed -i 's/"restart_after": "10s"/"restart_after": "40s"/' "$folder/saved.json"
+expect "  but not with a slower supervisor" 1 "$program" baseline check "$folder/saved.json"
+tells "  which it names" "restart_after"
 expect "shrink reduces a roll that stopped" 0 "$program" shrink "$folder/raft.json" --strict --set cluster.startup=1h --set clients=null \
     --out "$folder/small.json"
-claim "  to a scenario that still has the harm" 0 small "$(harm step-unfinished 'the roll stopped')"
+claim "  to a scenario that still has the harm" 0 small "$(harm step-unfinished 'was still starting')"
 write_fake_etcd idle 'exec sleep 600'
 refused "live refuses to wait for a server whose health it cannot see" 'raft.json:3:77: $.timeline[0].healthy_for: live cannot tell' \
     live "$folder/raft.json" --set cluster.raft.preset=etcd-3.6 --server "etcd=$folder/idle"

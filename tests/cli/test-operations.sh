@@ -34,6 +34,16 @@ expect "a roll whose first node does not come back fails" 1 \
 holds "  as an unfinished step, and meets no objective" json_has '.rows[] | select(.keys.fault == "rolling-restart") |
     .verdict == "failed" and .harms[0].name == "step-unfinished" and .objectives[0].answer == "undecided"'
 
+for preset in etcd-3.6 kraft-4.1; do
+    expect "$preset does not survive a crash whose node is not back" 1 faults $preset crash --set cluster.startup=1h
+    holds "  and the row says so" all_rows '.harms[0].name == "step-unfinished" and (.details | contains("still starting"))'
+done
+expect "nor a replacement whose new member never starts" 1 faults etcd-3.6 replace --set cluster.startup=1h
+"$program" new --preset etcd-3.6 --fault crash | "$program" run - --set cluster.startup=2m --set cluster.warm_start=true \
+    --format json >"$folder/out"
+holds "a shorter start is awaited, and so is the node's return" json_has \
+    '.harms == [] and .simulated_ms + .metrics.ran_on_ms > .actions[0].end_ms + 121000'
+
 for fault in replace full-restart; do
     expect "new writes the fault $fault" 0 "$program" new --preset etcd-3.6 --fault $fault
     holds "  which does not wait" json_has 'all(.timeline[]; has("healthy_for") | not)'
@@ -48,6 +58,12 @@ holds "  and serve" all_rows '.never_started == false and .failed_share.max == 0
 expect "without a supervisor, they fail the test" 1 faults kraft-4.1 crash "${dedicated[@]}" --set cluster.restart_after=null
 holds "  because the partitions never start" all_rows '.never_started and (.details | contains("could not register"))'
 holds "  and the supervisor is not listed as assumed" json_has '.cluster[-1] | .origin == "flag" and .value == "stays down"'
+
+for supervisor in null 300s; do
+    expect "faults that restart brokers which had exited do not pass, with restart_after=$supervisor" 6 \
+        faults kraft-4.1 second-failure,full-restart "${dedicated[@]}" --set cluster.restart_after=$supervisor
+    holds "  and name such a broker" all_rows '.verdict == "undecided" and (.details | contains("had exited before any fault"))'
+done
 
 # ---- a cluster that never starts ----
 

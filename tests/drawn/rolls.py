@@ -14,6 +14,8 @@ from laws.runner import law, main
 RUNS = 3
 # Each of these is worse if it is higher. A longer run would dilute all but the first.
 LIMITED = ["client.wait_ms", "client.failed_share", "leaderless_share", "terms.per_minute", "request.latency_ms.p99"]
+# Each of these is worse if it is lower. A longer run would raise all of them.
+COUNTED = ["produce.acked", "command.acked", "entries.committed", "entries.applied"]
 
 
 def redundant_cluster(chance: random.Random, seed: int) -> Json:
@@ -63,7 +65,8 @@ def objective_results(case: Case, startup: str, limits: dict[str, float]) -> lis
     """Returns the result of each objective, by its name, for each of a few seeds."""
     scenario = random_roll(case.seed)
     scenario["cluster"]["startup"] = startup
-    scenario["objectives"] = {name: f"<= {limit:.6f}{'ms' * ('_ms' in name)}" for name, limit in limits.items()}
+    scenario["objectives"] = {name: f"{'>=' if name in COUNTED else '<='} {limit:.6f}{'ms' * ('_ms' in name)}"
+                              for name, limit in limits.items()}
     results = [case.run(f"start-{startup}-{seed}", scenario | {"seed": seed}) for seed in range(1, RUNS + 1)]
     return [{objective["name"]: objective for objective in result["objectives"]} for result in results]
 
@@ -82,6 +85,21 @@ def slower_start_meets_no_more(case: Case) -> Iterator[str]:
         values = [run[name]["value"] for run in slow]
         if 2 * sum(value is not None and value <= limit for value in values) > RUNS:
             yield f"{name} falls from at least {least[name]:g} to {values}"
+
+
+@law(*COUNTED)
+def slower_start_meets_no_lower_bound(case: Case) -> Iterator[str]:
+    """With a start of 2 minutes, most seeds do not meet a lower bound on a count that they miss with a start of 1 s. The
+    bound is a tenth above the highest value."""
+    require(case.seed % 5 == 1)
+    fast = objective_results(case, "1s", dict.fromkeys(COUNTED, 1))
+    most = {name: max(run[name]["value"] or 0 for run in fast) for name in COUNTED}
+    limits = {name: value * 1.1 for name, value in most.items() if value > 0}
+    case.counts.update(limits.keys())
+    slow = objective_results(case, "120s", limits)
+    for name, limit in limits.items():
+        if 2 * sum(run[name]["answer"] == "met" for run in slow) > RUNS:
+            yield f"{name} >= {limit:g} is met only with the slower start"
 
 
 if __name__ == "__main__":

@@ -272,9 +272,17 @@ static void start_process(struct world *world, struct node *node)
         return;
     }
     node->starting = true;
+    node->state.ready_ns = world->state.now_ns ? add_ns(world->state.now_ns, takes_ns) : 0;
     queue_push(
         &world->queue, world->state.now_ns + takes_ns,
         (struct event){.kind = EVENT_START, .node = node->state.id, .number = ++node->processes});
+}
+
+static void abandon_start(struct node *node)
+{
+    if (node->starting)
+        node->state.ready_ns = 0;
+    node->starting = false;
 }
 
 void node_take_down(struct world *world, uint32_t id)
@@ -291,7 +299,7 @@ void node_take_down(struct world *world, uint32_t id)
         transport_stop(world, id); /* it may be starting, or lose power now */
     if (node->starting)
         lose_inbox(world, node);
-    node->starting = false;
+    abandon_start(node);
 }
 
 /* Kafka and etcd have stopped their Raft and closed their ports by then. They still hold the lock
@@ -314,7 +322,7 @@ void node_panic(struct world *world, uint32_t id, enum crash_how how)
     must((node->state.running || node->starting) && !node->panicked);
     node->panicked = node->stops == 0; /* else the action that stopped it starts it again */
     node->downs += node->panicked;
-    node->starting = false;
+    abandon_start(node);
     /* A node whose log is too short panics as a follower. */
     node->panic =
         (uint8_t)(how == CRASH_PANIC && node->state.role == RAFT_LEADER ? CRASH_LED_ON : how);

@@ -213,6 +213,21 @@ static bool may_begin(const struct world *world, uint32_t index)
            now_ns - roll->healthy_since_ns >= world->state.scenario->items[index].healthy_for_ns;
 }
 
+/* An action that only waits for its previous turn's "for" to end is not late. */
+static void note_delays(struct world *world)
+{
+    const struct roll *roll = world->roll;
+    struct intervals *delays = &world->state.health_wait.delays;
+    uint64_t now_ns = world->state.now_ns, late_ns = NS_MAX;
+    for (uint32_t i = 0; i < world->state.scenario->item_count; i++)
+        if (roll->items[i].is_due)
+            late_ns = min_u64(late_ns, max_u64(roll->items[i].due_ns, roll->items[i].turn_end_ns));
+    if (late_ns <= now_ns)
+        intervals_set(delays, true, late_ns);
+    else if (!first_in_line(world) && !roll->expects_recovery && now_ns >= roll->latest_end_ns)
+        intervals_set(delays, false, now_ns);
+}
+
 static void lengthen_run(struct world *world, uint64_t by_ns)
 {
     world->state.end_ns = add_ns(world->state.end_ns, by_ns);
@@ -264,6 +279,7 @@ uint32_t roll_next_item(struct world *world)
         world->roll->items[first - 1].is_due = false;
         return first;
     }
+    note_delays(world);
     if (is_any_due(world))
         wait_for_turn(world, first - 1);
     else if (first)

@@ -117,6 +117,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->costly_steps = costs_time(&scenario->step_time);
     world->until_met = world->ended = false;
     world->state.missed_item = 0;
+    intervals_close(&world->state.health_wait.delays);
     world->state.health_wait = (struct health_wait){0};
     world->state.changes_refused = world->state.changes_accepted = 0;
     world->state.members = scenario->members;

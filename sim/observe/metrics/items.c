@@ -85,6 +85,19 @@ static void remember_requested_leaders(struct action_outcomes *all,
     }
 }
 
+static void note_exited_broker(struct action_outcome *outcome, const struct cluster_state *cluster,
+                               const struct deed *fault)
+{
+    if (!cluster->brokers || !cluster->scenario->items[fault->item].for_given ||
+        !action_does(fault->action, EFFECTS_ENDING_PROCESS))
+        return;
+    for (uint32_t id = 0; !outcome->exited_broker && (id = raft_set_next(&fault->hit, id));) {
+        uint64_t exit_ns = cluster->brokers->items[id].lifecycle.gave_up_ns;
+        if (exit_ns && exit_ns <= cluster->deeds[0].began_ns)
+            outcome->exited_broker = id;
+    }
+}
+
 /* Notes that a scenario's action began. Unless the action is random, also marks the leader changes
  * that it requests as unfinished. */
 static void on_action_begin(struct action_outcomes *all, const struct cluster_state *cluster,
@@ -96,6 +109,7 @@ static void on_action_begin(struct action_outcomes *all, const struct cluster_st
     outcome->deadline_ns = fault_end_ns(started);
     if (cluster->scenario->items[started->item].chaos)
         return;
+    note_exited_broker(outcome, cluster, started);
     if (action_does(started->action, EFFECT(TRANSFERS)))
         outcome->unfinished = started->no_effect == TOOK_EFFECT;
     if (action_does(started->action, EFFECT(ELECTS)) && cluster_knows(cluster, KNOWS_REPLICAS) &&

@@ -15,6 +15,9 @@ struct action_outcome {
      * and no temporary or random fault was active, or else the target was a partition's follower.
      */
     bool missed_when_calm;
+    /* A broker that this temporary fault took down had already exited before any fault, because it
+     * could not register. The fault's end then repairs the cluster. 0 if there was none. */
+    uint32_t exited_broker;
 };
 
 struct requested_leader {

@@ -205,7 +205,7 @@ static void collect_run_samples(const struct sampling *at, bool counts_faults)
         sample.expectation = at->position;
         if (own && older && sample.kind == SAMPLE_MEASURED && is_growing_count(at))
             sample.kind = SAMPLE_AT_LEAST;
-        if (sample.kind == SAMPLE_NOT_FIRED ? counts_faults : own)
+        if (sample_is_of_run(sample.kind) ? counts_faults : own)
             objectives_add_sample(at->tally, at->run->seed, sample);
     }
 }
@@ -217,8 +217,11 @@ void objectives_add_result(struct objective_tally *tally, const struct columns *
     tally->runs++;
     tally->open_states |= run->open;
     tally->lasting_harms |= run->open & run->harms;
-    if (!scenario->objectives.count)
+    if (!scenario->objectives.count) {
+        for (uint32_t i = 0; i < run->asked_count; i++)
+            wait_effects_add(&tally->waits, scenario, run->asked[i]);
         return;
+    }
     tally->leader_failed |= run->episode_count > 1;
     for (const struct episode_result *one = run->outages + run->episode_count;
          one < run->outages_end && !tally->partitions_failed; one++)

@@ -57,8 +57,10 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
 {
     /* A sample that is only a marker is not pooled: it sets a flag, or counts a fault that did not
      * fire. */
-    if (sample.kind == SAMPLE_NOT_FIRED) {
+    if (sample.kind == SAMPLE_NOT_FIRED)
         count_unfired_fault(tally, sample.value);
+    if (sample_is_of_run(sample.kind)) {
+        wait_effects_add(&tally->waits, tally->scenario, sample);
         return;
     }
     must(sample.expectation < tally->scenario->objectives.count);
@@ -450,6 +452,23 @@ static void mark_undecided_if_roll_stopped(struct objective_answer *result,
     }
 }
 
+/* More runs would not decide such an objective either. */
+static void mark_undecided_if_met_by_waiting(struct objective_answer *result,
+                                             const struct objective_tally *tally)
+{
+    const struct expectation_result finding = {result->objective, result->limit,
+                                               .got = result->value};
+    const char *why = why_wait_leaves_undecided(&tally->waits, tally->scenario, &finding);
+    if (!why || result->state == OBJECTIVE_MISSED)
+        return;
+    result->doubted_by_wait = true;
+    if (result->state == OBJECTIVE_UNDECIDED && !result->runs_needed)
+        return;
+    leave_undecided(result, why);
+    result->runs_needed = 0;
+    result->too_close = false;
+}
+
 /* ---- all objectives ---- */
 
 struct objective_answers objectives_judge(struct objective_tally *tally)
@@ -465,6 +484,7 @@ struct objective_answers objectives_judge(struct objective_tally *tally)
                                                 .state = OBJECTIVE_UNDECIDED,
                                                 .value_text = "not measured"};
             judge_objective_limit(result, tally, tally->pools ? &tally->pools[i] : &none);
+            mark_undecided_if_met_by_waiting(result, tally);
             mark_undecided_if_roll_stopped(result, tally);
             mark_undecided_if_untested(result, tally);
         }

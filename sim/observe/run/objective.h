@@ -4,7 +4,7 @@
 #define SIM_OBSERVE_RUN_OBJECTIVE_H
 
 #include "sim/base/statistics.h"
-#include "sim/observe/run/state.h"
+#include "sim/observe/run/waiting.h"
 
 enum objective_state { OBJECTIVE_MET, OBJECTIVE_UNDECIDED, OBJECTIVE_MISSED };
 
@@ -21,6 +21,7 @@ struct objective_answer {
      * to its end. Such a result does not affect the verdict. */
     bool needs_sweep;
     bool untested;           /* undecided, because a random fault fired in no run */
+    bool doubted_by_wait;    /* undecided, for a reason in waiting.h */
     bool too_close;          /* met or missed, but the interval of its percentile spans the limit */
     bool without_cold_start; /* a fault replaced no leader, so that run has no convergence time */
     bool has_seed;
@@ -55,6 +56,7 @@ struct objective_tally {
     /* For each random fault, the number of runs in which it never began. Indexed like the
      * scenario's actions. May be NULL. */
     uint64_t *unfired;
+    struct wait_effects waits; /* kept even without objectives, for the checks of a sweep */
     /* The Raft leader, and a partition's leader, had an outage in some run. */
     bool leader_failed, partitions_failed;
     uint32_t open_states;   /* account.open of all runs */

@@ -9,6 +9,7 @@
 #include "sim/observe/metrics/items.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/verdict.h"
+#include "sim/observe/run/waiting.h"
 
 static bool has_producer(const struct scenario *scenario)
 {
@@ -214,13 +215,23 @@ static void record_unfired_random_faults(struct run *run)
     }
 }
 
+static void record_wait(struct run *run)
+{
+    const struct wait_effects effects = wait_effects_of(run);
+    struct expectation_sample sample;
+    for (uint32_t at = 0; wait_effects_next_sample(&effects, run->scenario, &at, &sample);)
+        append_sample(run, sample);
+    if (health_wait_is_unfinished(&run->cluster->health_wait))
+        add_sample(run, 0, SAMPLE_NOT_FIRED, run->cluster->health_wait.item - 1);
+}
+
 void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;
     run->objective_sample_count = 0;
     record_unfired_random_faults(run);
-    if (health_wait_is_unfinished(&run->cluster->health_wait))
-        add_sample(run, 0, SAMPLE_NOT_FIRED, run->cluster->health_wait.item - 1);
+    if (run->scenario->waits_for_health)
+        record_wait(run);
     for (uint32_t i = 0; i < objectives->count; i++) {
         struct metric_ref ref;
         const char *statistic;

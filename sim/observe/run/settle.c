@@ -39,6 +39,10 @@ static struct horizon horizon_of(const struct run *run)
         if (fault->running && cluster->last_heal_ns <= run->duration_ns + REPAIR_MAX_NS)
             repaired_ns = max_u64(repaired_ns, cluster->last_heal_ns);
     }
+    /* A restart takes effect when its process is ready. A failover covers a preset's startup. */
+    for (uint32_t id = 1; !run->scenario->startup_of_preset && id <= cluster->node_count; id++)
+        if (any && cluster->nodes[id]->ready_ns <= cluster->now_ns)
+            began_ns = max_u64(began_ns, cluster->nodes[id]->ready_ns);
     uint64_t recovery_ns = repaired_ns ? run->scenario->connections.recovery_ns : 0;
     return (struct horizon){any, max_u64(began_ns, repaired_ns),
                             max_u64(began_ns, repaired_ns + recovery_ns)};

@@ -44,7 +44,8 @@ struct expectation_result {
     bool at_least;         /* `got` is a lower bound, because the measured time has not ended */
     /* If nonzero, the result is in doubt: its percentile needs this many runs. */
     uint64_t runs_needed;
-    char got_text[48]; /* `got` for display, such as "326.4 ms" or "no failover happened" */
+    const char *wait_doubt; /* if waiting put the result in doubt, why (waiting.h); else NULL */
+    char got_text[48];      /* `got` for display, such as "326.4 ms" or "no failover happened" */
 };
 
 /* An expectation's metric, looked up by name once per scenario. */
@@ -71,8 +72,18 @@ enum expectation_sample_kind {
     /* A random fault never began, or an item never finished waiting for a healthy cluster. The
      * value is its index among the scenario's actions. This sample applies to all objectives. */
     SAMPLE_NOT_FIRED,
+    /* These describe a wait for a healthy cluster (waiting.h). Their values are in ns. */
+    SAMPLE_ENDED_EARLY, /* a window or a client ended at this time, before the delayed work did */
+    SAMPLE_LENGTHENED,  /* the run was longer by this time; NaN if that is unknown */
     SAMPLE_KIND_COUNT
 };
+
+/* Returns true if the sample is about the run, and not about one objective. It is numbered like the
+ * first objective, even if there is none. */
+static inline bool sample_is_of_run(uint32_t kind)
+{
+    return kind == SAMPLE_NOT_FIRED || kind == SAMPLE_ENDED_EARLY || kind == SAMPLE_LENGTHENED;
+}
 
 struct expectation_sample {
     /* The index of the objective or sweep.expect check that the sample belongs to. When a run is

@@ -8,6 +8,7 @@
 #include "sim/base/text.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/run/account.h"
+#include "sim/observe/run/waiting.h"
 
 const char *verdict_name(enum verdict verdict)
 {
@@ -238,6 +239,17 @@ static void review_cut_off(struct run *run, struct expectation_result *finding)
     doubt(run, finding);
 }
 
+static void review_waits(struct run *run)
+{
+    const struct wait_effects effects = wait_effects_of(run);
+    for (uint32_t i = 0; i < run->finding_count; i++) {
+        struct expectation_result *finding = &run->findings[i];
+        if (finding->held &&
+            (finding->wait_doubt = why_wait_leaves_undecided(&effects, run->scenario, finding)))
+            doubt(run, finding);
+    }
+}
+
 static void judge_strictly(const struct run *run, struct expectation_result *finding)
 {
     uint32_t harms = account_unexpected(&run->account);
@@ -319,6 +331,9 @@ static const char *nothing_fired_reason(const struct run *run)
 
 static const char *doubt_reason(const struct run *run)
 {
+    if (run->doubt->wait_doubt)
+        return str("%s could not be judged: %s", run->doubt->expectation->text,
+                   run->doubt->wait_doubt);
     if (is_liveness(run->doubt))
         return str(
             "\"liveness\": \"holds\" could not be judged, and the run ends without a working "
@@ -386,8 +401,11 @@ void verdict_find(struct run *run)
         if (run->end == RUN_LIMIT)
             review_cut_off(run, finding);
         run->missed_count += !finding->held && !finding->unchecked;
-        doubts += finding->in_doubt;
     }
+    if (run->scenario->waits_for_health)
+        review_waits(run);
+    for (uint32_t i = 0; i < run->finding_count; i++)
+        doubts += run->findings[i].in_doubt;
     const char *undecided = undecided_reason(run);
     bool in_doubt = !undecided && run->doubt;
     if (undecided || in_doubt)

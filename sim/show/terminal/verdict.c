@@ -4,6 +4,7 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/partition_outage.h"
+#include "sim/observe/run/waiting.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/notes.h"
@@ -138,6 +139,14 @@ static void print_health_wait(const struct page *page)
                     "count the whole run, but divide by its length without that time.",
                     str_span(added_ns)),
                 .gap = true);
+    const struct wait_effects effects = wait_effects_of(page->report->run);
+    for (enum client_role role = 0; role < CLIENT_ROLES; role++)
+        if (effects.stopped_ns[role]) {
+            DOC_SAY(page->doc, str("A client stopped at %s, before a delayed action was over, so "
+                                   "its results may leave out an outage.",
+                                   str_at(effects.stopped_ns[role])));
+            return;
+        }
 }
 
 void page_verdict(const struct page *page)

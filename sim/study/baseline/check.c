@@ -176,6 +176,8 @@ static const char *why_undecided(const struct baseline_check *check)
         return "no run exercised a changed setting";
     if (change->reason == REASON_NEEDLESS || change->reason == REASON_RARE_HEARTBEATS)
         return "cannot tell: needless elections may exceed the limit";
+    if (change->reason == REASON_WAITING)
+        return "cannot tell: waiting for a healthy cluster may have improved a metric";
     if (change->reason == REASON_COPIES)
         return "cannot tell: acknowledgements may be weaker";
     return change->deciding->seeds_needed

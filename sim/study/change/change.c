@@ -273,6 +273,27 @@ static void stop_more_failures(struct change_verdict *verdict)
                       str("despite other gains, %s", compare_text(c)));
 }
 
+/* Stops a change that would pass on a metric that B's wait for a healthy cluster distorts. */
+static void stop_gains_by_waiting(struct change_verdict *verdict,
+                                  const struct change_request *request)
+{
+    const struct runs *runs = request->runs;
+    const struct side *before = &runs->sides[request->before],
+                      *after = &runs->sides[request->after];
+    if (!after->plan || !after->plan->waits_for_health || before->sweep.hash == after->sweep.hash)
+        return;
+    for (uint32_t i = 0; i < verdict->count && change_gate(verdict) == VERDICT_PASS; i++) {
+        const struct metric_ref *ref = &runs->metrics[verdict->comparisons[i].metric].ref;
+        const char *why = why_wait_may_improve(&after->pool->objectives.waits, after->plan, ref);
+        if (!why)
+            continue;
+        verdict->rating = RATING_UNSURE;
+        change_set_reason(verdict, REASON_WAITING,
+                          str("%s cannot be compared, because %s", ref->metric->name, why));
+        return;
+    }
+}
+
 struct change_verdict judge_change(const struct change_request *request)
 {
     struct change_verdict verdict = {
@@ -280,6 +301,7 @@ struct change_verdict judge_change(const struct change_request *request)
     compare_all_metrics(&verdict, request);
     verdict.rating = rate_change(&verdict, request);
     stop_more_failures(&verdict);
+    stop_gains_by_waiting(&verdict, request);
     return verdict;
 }
 
@@ -287,7 +309,8 @@ struct change_verdict judge_change(const struct change_request *request)
 static bool lacks_only_seeds(const struct change_verdict *verdict)
 {
     const struct harm_comparison *harms = &verdict->harms;
-    if (verdict->rating != RATING_UNSURE || harms->undecided.rating == RATING_UNSURE)
+    if (verdict->rating != RATING_UNSURE || harms->undecided.rating == RATING_UNSURE ||
+        verdict->reason == REASON_WAITING)
         return false;
     if (harms->verdict == RATING_UNSURE)
         return !harms->rows[harms_headline_row(harms)].unseen;

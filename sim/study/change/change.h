@@ -19,7 +19,8 @@ enum change_reason {
     REASON_RARE_HEARTBEATS, /* only B has an idle_leader_warning */
     /* One of A and B stores a write on fewer replicas than the other before acknowledging it. */
     REASON_COPIES,
-    REASON_FAILED_REQUESTS /* B would pass, but more of its requests fail */
+    REASON_FAILED_REQUESTS, /* B would pass, but more of its requests fail */
+    REASON_WAITING /* B would pass, but its wait for a healthy cluster may have improved a metric */
 };
 
 struct change_verdict {

@@ -341,7 +341,8 @@ const char *change_reason_text(const struct change_verdict *verdict, const char 
             ? harm_change_text(harms, harms_first_in_table(verdict->avoided), before)
             : str("%s", text_of(&verdict->reason_words));
     bool weaker = verdict->reason == REASON_COPIES && harms->acks.rating != RATING_BETTER;
-    if ((weaker && verdict->rating != RATING_MIXED) || verdict->reason == REASON_FAILED_REQUESTS)
+    if ((weaker && verdict->rating != RATING_MIXED) || verdict->reason == REASON_FAILED_REQUESTS ||
+        verdict->reason == REASON_WAITING)
         return reason;
     bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
     const struct comparison *other = first_rated(

@@ -55,7 +55,8 @@ void review_objectives(struct standard *standard)
                         row->outcome.sweep.runs >= objective_runs_needed(answer->objective);
             bool absent = !answer->value.known && is_decided_under_some_fault(standard, answer);
             if (answer->state == OBJECTIVE_UNDECIDED && (rare || absent) &&
-                !objective_is_needless(answer->objective) && !may_have_stopped_roll(row)) {
+                !answer->doubted_by_wait && !objective_is_needless(answer->objective) &&
+                !may_have_stopped_roll(row)) {
                 answer->state = OBJECTIVE_MET;
                 answer->runs_needed = 0;
                 answer->reason[0] = '\0';

@@ -118,7 +118,8 @@ const char *store_asked_kind(uint32_t kind)
         [SAMPLE_MEASURED] = "sample",       [SAMPLE_AT_LEAST] = "at least",
         [SAMPLE_REPLACED] = "replaced",     [SAMPLE_CUT_OFF] = "cut off",
         [SAMPLE_UNMEASURED] = "unmeasured", [SAMPLE_NOT_STORED] = "not stored",
-        [SAMPLE_NOT_FIRED] = "not fired"};
+        [SAMPLE_NOT_FIRED] = "not fired",   [SAMPLE_ENDED_EARLY] = "ended early",
+        [SAMPLE_LENGTHENED] = "lengthened"};
     return names[kind];
 }
 

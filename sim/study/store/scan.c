@@ -116,13 +116,14 @@ static void pack_outages_and_samples(struct scan *scan, struct result *run)
     for (; seek_seed(scan, &scan->asked, run->seed); advance_cursor(scan, &scan->asked)) {
         sqlite3_stmt *row = scan->asked.row;
         run->lacks_starts |= strcmp(store_text(row, 3), STARTS_OMITTED) == 0;
-        if (column_as_u64(row, 1) >=
-            columns->scenario->sweep_expect.count + columns->scenario->objectives.count)
-            continue;
         struct expectation_sample asked = {(uint32_t)column_as_u64(row, 1),
                                            store_find_name(store_text(row, 3), store_asked_kind,
                                                            SAMPLE_KIND_COUNT, SAMPLE_MEASURED),
                                            column_as_double(row, 2), column_as_u64(row, 4)};
+        if (!sample_is_of_run(asked.kind) &&
+            column_as_u64(row, 1) >=
+                columns->scenario->sweep_expect.count + columns->scenario->objectives.count)
+            continue;
         bytes_add(&scan->rows, &asked, sizeof asked);
         run->asked_count++;
     }

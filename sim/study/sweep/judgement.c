@@ -10,6 +10,8 @@ const char *sweep_check_reason(const struct expectation_result *finding)
 {
     const char *name = finding->expectation->text;
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
+    if (finding->wait_doubt)
+        return str("the check %s %s could not be judged: %s", name, wanted, finding->wait_doubt);
     if (finding->runs_needed)
         return str("the check %s %s needs %s", name, wanted,
                    str_counted(finding->runs_needed, "run"));

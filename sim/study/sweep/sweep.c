@@ -151,7 +151,10 @@ static void find_bounds(struct sweep *sweep, uint32_t number)
         if (finding->held && answer->at_least && (bound->op == BOUND_LE || bound->op == BOUND_LT) &&
             !bound_holds(bound, answer->at_most))
             doubt(finding);
-        if (finding->held && needed) {
+        if (finding->held && (finding->wait_doubt = why_wait_leaves_undecided(
+                                  &sweep->pool->objectives.waits, sweep->scenario, finding))) {
+            doubt(finding);
+        } else if (finding->held && needed) {
             snprintf(finding->got_text, sizeof finding->got_text, "- (needs %.20s runs)",
                      str_count(needed));
             finding->runs_needed = needed;

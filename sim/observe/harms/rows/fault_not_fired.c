@@ -59,6 +59,8 @@ static const char *why_no_effect(const struct harm_view *view, uint32_t index)
         return NULL;
     if (!outcomes_of(view)->items[index].first)
         return entry->chaos ? why_never_started(view, entry, index) : "";
+    if (outcomes_of(view)->items[index].exited_broker)
+        return "could not register and had exited before any fault";
     if (has_unvisited_targets(view->cluster, index))
         return "the run ended before their turn";
     if (judge_item_effect(outcomes_of(view), view->cluster, index) != ITEM_NOT_TESTED)
@@ -102,6 +104,10 @@ static const char *describe_unfired_faults(const struct harm_view *view,
                       record_info(entry->when.kind)->name,
                       entry->when.count ? entry->when.count : 1),
                    others);
+    uint32_t exited = outcomes_of(view)->items[result->subject].exited_broker;
+    if (exited)
+        return str("%s had no effect on %s, which %s%s", fault, node_name(view->cluster, exited),
+                   why, others);
     if (has_unvisited_targets(view->cluster, result->subject))
         return str("%s had no effect on some nodes because %s%s", fault, why, others);
     return str("%s had no effect because %s%s%s", fault, why,

@@ -6,6 +6,7 @@
 /* These operator requests are retried until they succeed or their "for" time is over. */
 #define REPEATED_REQUESTS (EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS))
 #define LEAST_RETRY_TIME_NS (60 * NS_PER_S)
+#define RESTART_MAX_NS (600 * NS_PER_S)
 
 /* Returns true if the scenario expects an exact number of completed actions of this kind, such as
  * membership changes. With "members.changed": "== 0", for example, the change is meant to be
@@ -43,6 +44,25 @@ static bool is_shutdown_pending(const struct cluster_state *cluster, const struc
     return false;
 }
 
+#define STARTS_PROCESS (EFFECTS_ENDING_PROCESS | EFFECT(ADDS_MEMBER))
+
+/* Returns a node that this action restarted or added, and that is still starting, or 0. */
+static uint32_t node_still_starting(const struct cluster_state *cluster,
+                                    const struct deed *operation)
+{
+    if (operation->running || !action_does(operation->action, STARTS_PROCESS))
+        return 0;
+    for (uint32_t id = 0; (id = raft_set_next(&operation->hit, id));) {
+        bool is_starting = cluster->nodes[id]->ready_ns > cluster->now_ns;
+        for (uint32_t i = operation->number + 1; is_starting && i < cluster->deed_count; i++)
+            is_starting = !action_does(cluster->deeds[i].action, STARTS_PROCESS) ||
+                          !raft_set_has(&cluster->deeds[i].hit, id);
+        if (is_starting)
+            return id;
+    }
+    return 0;
+}
+
 /* Returns true if an operator action is still in progress or gave up. Optional and random actions
  * do not count, nor do those for which the scenario expects an exact number of completions. */
 static bool is_action_unfinished(const struct harm_view *view, const struct deed *operation)
@@ -51,6 +71,11 @@ static bool is_action_unfinished(const struct harm_view *view, const struct deed
     const struct action_outcomes *all = measures_state(view->measures, &family_items);
     const struct item *entry = &scenario->items[operation->item];
     if (entry->optional || entry->chaos)
+        return false;
+    if (node_still_starting(view->cluster, operation))
+        return true;
+    if (!action_does(operation->action,
+                     REPEATED_REQUESTS | EFFECT(TRANSFERS) | EFFECT(ELECTS) | EFFECT(SHUTS_DOWN)))
         return false;
     if (is_shutdown_pending(view->cluster, operation))
         return true;
@@ -70,6 +95,8 @@ static uint64_t action_time_limit_ns(const struct harm_view *view, const struct 
 {
     uint64_t duration_ns = measures_duration_ns(view->measures);
     uint64_t failover_ns = ordinary_failover_max_ns(view, view->cluster->brokers != NULL);
+    if (node_still_starting(view->cluster, operation))
+        return operation->ended_ns - operation->began_ns + RESTART_MAX_NS;
     if (action_does(operation->action, EFFECT(TRANSFERS) | EFFECT(ELECTS)))
         return failover_ns;
     if (is_shutdown_pending(view->cluster, operation))
@@ -88,9 +115,7 @@ static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
     struct harm_sign result = {0};
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
         const struct deed *operation = &cluster->deeds[i];
-        if (!action_does(operation->action, REPEATED_REQUESTS | EFFECT(TRANSFERS) | EFFECT(ELECTS) |
-                                                EFFECT(SHUTS_DOWN)) ||
-            !is_action_unfinished(view, operation))
+        if (!is_action_unfinished(view, operation))
             continue;
         uint64_t length_ns = cluster->now_ns - operation->began_ns,
                  limit = action_time_limit_ns(view, operation);
@@ -117,6 +142,11 @@ static const char *describe_unfinished_actions(const struct harm_view *view,
                             str_counted(result->count - 1, "other step"));
     if (roll_blocked_itself(view->cluster))
         return str("%s%s", stopped_roll_text(view->cluster), others);
+    uint32_t starting = node_still_starting(view->cluster, operation);
+    if (starting)
+        return str("%s was still starting %s after %s had ended%s",
+                   node_name(view->cluster, starting),
+                   str_span(view->cluster->now_ns - operation->ended_ns), step, others);
     if (action_does(operation->action, EFFECT(SHUTS_DOWN)) &&
         !is_shutdown_pending(view->cluster, operation))
         return str("%s timed out before %s had handed over leadership%s", step,
@@ -133,7 +163,8 @@ const struct harm harm_step_unfinished = {
     .predicate = "had an operator action that never completed",
     .help = "a reassignment, membership change, leadership transfer, shutdown or requested "
             "election in the "
-            "timeline never completed, a stopped node exited before handing over leadership, or a "
+            "timeline never completed, a stopped node exited before handing over leadership, a "
+            "restarted or added node was still starting after 10 minutes, or a "
             "node that a roll took down never recovered",
     .metric = "steps.unfinished",
     .kind = HARM_STATE,
