@@ -296,6 +296,14 @@ void election_on_reply(struct core *core, const struct raft_message *message);
 void leader_send(struct core *core, struct peer *peer);
 void leader_send_all(struct core *core);
 void leader_heartbeat(struct core *core);
+/* hashicorp/raft has a timer for each follower, instead of one for a round of heartbeats. */
+static inline bool leader_times_each_follower(const struct core *core)
+{
+    return core->options.separate_heartbeats && core->options.flavor == RAFT_PAPER;
+}
+/* Sends an append to each follower whose own timer has run out. */
+void leader_send_due_appends(struct core *core);
+void leader_on_heard(struct core *core, uint32_t id, uint64_t ago_ns);
 void leader_on_members(struct core *core);
 void leader_abort_transfer(struct core *core);
 void leader_acknowledge(struct core *core, struct peer *peer, uint64_t index);

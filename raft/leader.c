@@ -1,5 +1,6 @@
 /* A leader's work: entries sent, acknowledged, committed (paper sections 5.3, 5.4), and its
  * leadership handed over (thesis section 3.10). */
+#include "raft/chance.h"
 #include "raft/core.h"
 
 #include <string.h>
@@ -48,6 +49,27 @@ static bool is_paused(const struct core *core, const struct peer *peer)
     return peer->paused || peer->state == PROGRESS_SNAPSHOT;
 }
 
+/* hashicorp/raft sends each follower a heartbeat every 10 to 20 % of the timeout. It changes
+ * nothing while appends are answered, so here only a follower that has been silent for so long gets
+ * one. */
+static void send_separate_heartbeat(struct core *core, struct peer *peer)
+{
+    uint64_t now = timer_now(core), last = peer->heard > peer->beaten ? peer->heard : peer->beaten;
+    if (now - last < core->options.election_base / 10)
+        return;
+    peer->beaten = now;
+    struct raft_message *heartbeat = core_send_plain(core, RAFT_MSG_HEARTBEAT, peer->id);
+    heartbeat->index = read_round(core);
+    heartbeat->wait = core->unmarked;
+}
+
+static void restart_append_timer(struct core *core, struct peer *peer)
+{
+    uint64_t bits = chance_draw(core->timer.stream + peer->id, peer->append_waits++);
+    peer->append_due = timer_now(core) + raft_append_wait(&core->options, bits);
+    core->timer.changed = true;
+}
+
 static bool try_append(struct core *core, struct peer *peer, bool even_empty)
 {
     must(peer->id != core->id);
@@ -61,6 +83,10 @@ static bool try_append(struct core *core, struct peer *peer, bool even_empty)
     write_append(core, peer, count);
     progress_sent(peer, count, core->options.inflight_max);
     peer->sent_commit = core->view.commit;
+    if (leader_times_each_follower(core)) {
+        restart_append_timer(core, peer);
+        send_separate_heartbeat(core, peer);
+    }
     return true;
 }
 
@@ -107,20 +133,6 @@ static void append_as_heartbeat(struct core *core, struct peer *peer)
         write_append(core, peer, 0);
 }
 
-/* hashicorp/raft sends each follower a heartbeat every 10 to 20 % of the timeout. It changes
- * nothing while appends are answered, so here only a follower that has been silent for so long gets
- * one. */
-static void send_separate_heartbeat(struct core *core, struct peer *peer)
-{
-    uint64_t now = core->timer.now, last = peer->heard > peer->beaten ? peer->heard : peer->beaten;
-    if (now - last < core->options.election_base / 10)
-        return;
-    peer->beaten = now;
-    struct raft_message *heartbeat = core_send_plain(core, RAFT_MSG_HEARTBEAT, peer->id);
-    heartbeat->index = read_round(core);
-    heartbeat->wait = core->unmarked;
-}
-
 static void append_heartbeats(struct core *core)
 {
     for (struct peer *peer = core->peers, *end = peer + core->peer_count; peer < end; peer++) {
@@ -129,6 +141,17 @@ static void append_heartbeats(struct core *core)
         append_as_heartbeat(core, peer);
         if (core->options.separate_heartbeats)
             send_separate_heartbeat(core, peer);
+    }
+}
+
+void leader_send_due_appends(struct core *core)
+{
+    for (struct peer *peer = core->peers, *end = peer + core->peer_count; peer < end; peer++) {
+        if (peer->id == core->id || peer->append_due > core->timer.now)
+            continue;
+        restart_append_timer(core, peer);
+        append_as_heartbeat(core, peer);
+        send_separate_heartbeat(core, peer);
     }
 }
 
@@ -269,6 +292,14 @@ static void mark_active(struct core *core, struct peer *peer)
     peer->active = true;
     if (core->options.quorum_timeout || core->options.separate_heartbeats)
         peer->heard = timer_now(core);
+}
+
+void leader_on_heard(struct core *core, uint32_t id, uint64_t ago_ns)
+{
+    struct peer *peer = core_peer(core, id);
+    uint64_t ago = ago_ns / core->timer.tick_ns;
+    if (core->view.role == RAFT_LEADER && peer && peer->heard + ago < timer_now(core))
+        peer->heard = core->timer.now - ago;
 }
 
 /* The paper's follower has answered a heartbeat from before the leader's log. That shows only that

@@ -79,6 +79,8 @@ static void welcome(struct core *core, struct peer *peer)
     progress_reset(peer, core->log.last);
     peer->active = true;
     peer->heard = core->timer.now;
+    if (core->view.role == RAFT_LEADER)
+        peer->append_due = timer_now(core) + core->options.heartbeat;
 }
 
 static void carry_over(struct core *core, struct peer *peer, const struct peer *before)

@@ -28,7 +28,9 @@ struct peer {
     uint64_t pending_snapshot; /* SNAPSHOT: the index of the one sent last; else 0 */
     uint64_t heard;            /* with quorum_timeout: when it last answered, in timer units */
     uint64_t beaten;           /* with separate_heartbeats: when it was last sent one, likewise */
-    uint64_t round;            /* the latest round of heartbeats for reads that it answered */
+    uint64_t append_due;   /* with separate_heartbeats: when it is sent an empty append, likewise */
+    uint64_t round;        /* the latest round of heartbeats for reads that it answered */
+    uint32_t append_waits; /* how many times append_due was drawn in this term */
     uint32_t id;
     uint32_t ballot; /* the ballot in which its vote was counted last */
     uint8_t state;   /* enum progress_state */

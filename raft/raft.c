@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/chance.h"
+
 uint32_t raft_set_count(const struct raft_set *set)
 {
     uint32_t count = 0;
@@ -111,6 +113,12 @@ uint64_t raft_candidate_span(const struct raft_options *options, uint32_t attemp
     for (uint32_t n = 1; n < attempts && n <= options->backoff; n++)
         span = span * 2 < most ? span * 2 : span;
     return span;
+}
+
+uint64_t raft_append_wait(const struct raft_options *options, uint64_t random_bits)
+{
+    uint64_t third = options->heartbeat / 3;
+    return chance_between(random_bits, options->heartbeat - third, options->heartbeat + third);
 }
 
 uint64_t raft_stale_log_wait(const struct raft_options *options)

@@ -354,6 +354,10 @@ static inline uint64_t raft_longest_wait(const struct raft_options *options)
 /* A candidate draws its timeout from [*low, *low + result], in units. The range doubles with each
  * attempt after the first, at most `backoff` times. */
 uint64_t raft_candidate_span(const struct raft_options *options, uint32_t attempts, uint64_t *low);
+/* With separate_heartbeats, returns the time from an append to the next empty one, in units.
+ * hashicorp/raft draws it from CommitTimeout to twice that (replication.go), so `heartbeat` is the
+ * mean. */
+uint64_t raft_append_wait(const struct raft_options *options, uint64_t random_bits);
 /* How much longer a candidate waits once a voter with a newer log has refused it, in units. This is
  * openraft's smaller_log_timeout, and 0 without stale_log_waits. */
 uint64_t raft_stale_log_wait(const struct raft_options *options);
@@ -401,7 +405,8 @@ struct raft_config {
     X(CONFIGURE)                                                                                   \
     X(SNAPSHOT_ARRIVED)                                                                            \
     X(SNAPSHOT_LOST)                                                                               \
-    X(COMPACT)
+    X(COMPACT)                                                                                     \
+    X(HEARD)
 
 enum raft_input_kind {
 #define X(id) RAFT_##id,
@@ -411,7 +416,7 @@ enum raft_input_kind {
 
 struct raft_input {
     enum raft_input_kind kind;
-    uint32_t node;       /* TRANSFER: the target; UNREACHABLE, SNAPSHOT_*: the peer */
+    uint32_t node;       /* TRANSFER: the target; UNREACHABLE, SNAPSHOT_*, HEARD: the peer */
     uint64_t now_ns;     /* the node's own clock; never goes back */
     uint64_t behind_ns;  /* now_ns + behind_ns is the machine's clock, which runs on while the
                             process is paused and misses ticks; modulo 2^64 */
@@ -419,7 +424,8 @@ struct raft_input {
     uint64_t value;      /* APPLIED: index; PROPOSE: command id; READ: its id; SET_TIMEOUT: units;
                             CONFIGURE: index of a change that is being applied, for hosts that apply
                             entries one by one; APPLIED does it for the others. COMPACT: the log up
-                            to this entry of it is forgotten, for the host has a snapshot */
+                            to this entry of it is forgotten, for the host has a snapshot.
+                            HEARD: the peer answered a separate heartbeat so many ns ago */
     const struct raft_message *message; /* RECEIVE */
     const void *body;                   /* RECEIVE: message->body_size bytes, 8-byte aligned */
     const struct raft_write *write;     /* PERSISTED: as it was given out (entries excepted) */

@@ -89,6 +89,8 @@ void role_leader(struct core *core)
     for (uint32_t i = 0; i < core->peer_count; i++) {
         progress_reset(&core->peers[i], core->log.last + 1);
         core->peers[i].heard = core->timer.now;
+        core->peers[i].append_due = core->timer.now + core->options.heartbeat;
+        core->peers[i].append_waits = 0;
     }
     struct peer *self = core_peer(core, core->id);
     if (self) {

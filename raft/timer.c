@@ -91,10 +91,20 @@ static bool leader_watches(const struct core *core)
     return core->options.check_quorum || core->view.transferee;
 }
 
+/* A leader without followers keeps one timer, so that it always has a deadline. */
+static uint64_t heartbeat_due_at(const struct core *core)
+{
+    uint64_t at = UINT64_MAX;
+    for (uint32_t i = 0; leader_times_each_follower(core) && i < core->peer_count; i++)
+        if (core->peers[i].id != core->id && core->peers[i].append_due < at)
+            at = core->peers[i].append_due;
+    return at == UINT64_MAX ? core->timer.heartbeat_start + core->options.heartbeat : at;
+}
+
 static uint64_t leader_due_at(const struct core *core)
 {
     const struct timer *timer = &core->timer;
-    uint64_t at = timer->heartbeat_start + core->options.heartbeat;
+    uint64_t at = heartbeat_due_at(core);
     uint64_t check = timer->election_start + core->options.election_base;
     uint64_t end = timer->quorum_start + core->options.quorum_timeout;
     if (leader_watches(core) && check < at)
@@ -121,10 +131,13 @@ static uint64_t due(const struct core *core)
 static void maybe_heartbeat(struct core *core)
 {
     struct timer *timer = &core->timer;
-    if (timer->now - timer->heartbeat_start >= core->options.heartbeat) {
-        timer->heartbeat_start = timer->now;
+    if (timer->now < heartbeat_due_at(core))
+        return;
+    timer->heartbeat_start = timer->now;
+    if (leader_times_each_follower(core))
+        leader_send_due_appends(core);
+    else
         leader_heartbeat(core);
-    }
 }
 
 /* A leader checks its quorum before it sends heartbeats (etcd: tickHeartbeat). Separate heartbeats
@@ -134,8 +147,7 @@ static void leader_due(struct core *core)
 {
     struct timer *timer = &core->timer;
     uint64_t quorum_timeout = core->options.quorum_timeout;
-    if (core->options.separate_heartbeats &&
-        timer->now - timer->heartbeat_start > core->options.heartbeat)
+    if (core->options.separate_heartbeats && timer->now > heartbeat_due_at(core))
         maybe_heartbeat(core);
     if (quorum_timeout && timer->now - timer->quorum_start >= quorum_timeout)
         role_check_quorum_timeout(core);

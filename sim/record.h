@@ -160,7 +160,11 @@
     X(NOT_RECEIVED, "not_received", 0, "", "client", "command", NONE,                              \
       "a client without a timeout sent a command to a node that was down or paused")               \
     X(REGISTRATION_REFUSED, "registration_refused", 0, "broker", "", "", NONE,                     \
-      "the controller refused to register a restarted broker, whose old session had not expired")
+      "the controller refused to register a restarted broker, whose old session had not expired")  \
+    X(LOCK_FAILED, "lock_failed", 0, "", "", "sleep_ns", NONE,                                     \
+      "a node could not commit its lock because it did not lead, and sleeps (see lock_retry)")     \
+    X(LOCK_RETRIED, "lock_retried", 0, "", "", "", NONE,                                           \
+      "a leader that was elected during its sleep woke up and committed its lock")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

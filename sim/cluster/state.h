@@ -53,6 +53,7 @@ struct node_state {
     bool hands_over;      /* it has begun to transfer its leadership before it stops */
     bool leaves;          /* it waits for its removal from the cluster before it stops */
     bool returns;         /* its stop has ended, but its process exits before it starts again */
+    bool awaits_lock;     /* it cannot serve as a leader yet: see world/lock.h */
     uint8_t departure;    /* enum departure */
     uint32_t incarnation; /* how many times the node has started */
     /* When its latest process finishes starting, if that takes time and began during the run. It is

@@ -471,3 +471,23 @@ const char *campaign_text(const struct explain *explain, uint32_t at)
                                str_at(campaign->ended_ns)),
                      deciding_text(explain, at));
 }
+
+const char *lock_sleep_text(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    for (uint32_t i = episode->campaign_count; i-- > 0;) {
+        const struct campaign *won = &explain->page.campaigns[episode->campaign_first + i];
+        for (size_t k = 0; won->won && !won->prevote && k < explain->watch->lock_failure_count;
+             k++) {
+            const struct record *failure = &explain->watch->lock_failures[k];
+            if (failure->node == won->node && failure->at_ns < won->ended_ns &&
+                won->ended_ns - failure->at_ns < failure->value)
+                return str("%s could not commit its lock at %s, because it had been deposed, so it "
+                           "slept for %s (lock_retry). It was elected again at %s, but served no "
+                           "clients while it slept.",
+                           name_of(explain, won->node), str_at(failure->at_ns),
+                           str_duration(failure->value), str_at(won->ended_ns));
+        }
+    }
+    return "";
+}

@@ -99,4 +99,8 @@ const char *split_vote_text(const struct explain *explain, uint32_t outage_index
 /* Describes the votes that a campaign got and missed, and how it ended. */
 const char *campaign_text(const struct explain *explain, uint32_t campaign);
 
+/* Names the last leader of outage `at` that was elected while it slept after a failed attempt at
+ * its lock. Returns "" if there is none. */
+const char *lock_sleep_text(const struct explain *explain, uint32_t at);
+
 #endif

@@ -490,6 +490,8 @@ struct lines episode_lines(const struct explain *explain, uint32_t at)
         missing_lines(explain, explain->page.episodes[at].campaign_first,
                       explain->page.episodes[at].campaign_count, &lines);
     add_new_leader_delay_lines(explain, at, &lines);
+    if (*lock_sleep_text(explain, at))
+        lines_add(&lines, "lock", lock_sleep_text(explain, at));
     ended_line(explain, at, &lines);
     time_line(explain, at, &lines);
     return lines;

@@ -331,6 +331,7 @@ static const char *episode_text(const struct explain *explain, uint32_t at)
                                  name_of(explain, episode->lost), leader_heartbeat_noun(explain)));
     strs_add(&sentences, failed_transfer_text(explain, at));
     strs_add(&sentences, phase_text(explain, at));
+    strs_add(&sentences, lock_sleep_text(explain, at));
     strs_add(&sentences, split_vote_text(explain, at));
     strs_add(&sentences, connections_summary(explain, at));
     if (!node_was_silent(silent_node_find(explain->run->silence, explain->cluster)) &&

@@ -17,6 +17,7 @@ void watch_free(struct watch *watch)
     free(watch->no_quorums);
     free(watch->memberships);
     free(watch->blocks);
+    free(watch->lock_failures);
     free(watch->seen);
     evidence_free(watch->evidence);
     brokers_seen_close(&watch->brokers);
@@ -508,6 +509,13 @@ static void observe_message(struct watch *watch, const struct cluster_state *clu
         hear(watch, cluster, record);
 }
 
+static void add_lock_failure(struct watch *watch, const struct record *record)
+{
+    watch->lock_failures = make_room(watch->lock_failures, &watch->lock_failure_room,
+                                     watch->lock_failure_count + 1, sizeof *record);
+    watch->lock_failures[watch->lock_failure_count++] = *record;
+}
+
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct watch *watch = state;
@@ -539,6 +547,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         set_lost_leader(watch, cluster);
     else if (record->kind == RECORD_PARTITION_DECIDED || record->kind == RECORD_ELECTOR_NOTE)
         add_decision(watch, record);
+    else if (record->kind == RECORD_LOCK_FAILED)
+        add_lock_failure(watch, record);
     else if (record->kind == RECORD_COORDINATOR)
         watch_coordinator(watch, record);
     else if (record->node)

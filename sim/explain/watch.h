@@ -240,6 +240,8 @@ struct watch {
     /* trace events in which a consumer began or stopped waiting for its coordinator */
     struct record *blocks;
     size_t block_count, block_room;
+    struct record *lock_failures; /* each begins a sleep: see world/lock.h */
+    size_t lock_failure_count, lock_failure_room;
     struct flights flights;
     struct standstill standstill;
 };

@@ -186,9 +186,9 @@ static bool have_same_host_options(const struct host_options *a, const struct ho
            SAME(restart_factor) && SAME(takeover_ns) && SAME(parting_ns) && SAME(leaves) &&
            SAME(stays_out) && SAME(min_voters) && SAME(dead_after_ns) && SAME(exits) &&
            SAME(exit_ns) && SAME(refuses) && SAME(proxies) && SAME(awaits_proxied) &&
-           SAME(request_ns) && SAME(retry_min_ns) && SAME(retry_max_ns) && SAME(restore_blocks) &&
-           SAME(apply_syncs) && SAME(applies_between_writes) && SAME(batch_interval_ns) &&
-           memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
+           SAME(lock_retry_ns) && SAME(request_ns) && SAME(retry_min_ns) && SAME(retry_max_ns) &&
+           SAME(restore_blocks) && SAME(apply_syncs) && SAME(applies_between_writes) &&
+           SAME(batch_interval_ns) && memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
 }
 
 static bool have_same_node_options(const struct node_plan *a, const struct node_plan *b)

@@ -299,8 +299,10 @@ static const struct option options_table[] = {
           "range of the random election timeout, as [min, max] inclusive. Leases and quorum checks "
           "use min",
           .field.exercise = &leader_loss),
-    VALUE("heartbeat", FIELD_DURATION, WAY_RANGES, MEMBER(raft.heartbeat),
-          "time between a leader's heartbeats"),
+    VALUE(
+        "heartbeat", FIELD_DURATION, WAY_RANGES, MEMBER(raft.heartbeat),
+        "time between a leader's heartbeats. With separate_heartbeats, this is the mean time from "
+        "an append to the next empty one, which varies by a third"),
     VALUE("candidate_timeout", FIELD_RANGE, WAY_EITHER, APPLY(apply_candidate_timeout),
           "a separate election timeout for candidates, as [min, max]. If \"tick\" is set, both "
           "must be multiples of it",
@@ -513,6 +515,11 @@ static const struct option options_table[] = {
            "elected. If that follower wins, it accepts no commands until the forwarded commands "
            "have timed out (Vault)",
            .field.exercise = &asking),
+    VALUE("lock_retry", FIELD_DURATION, WAY_ANY, MEMBER(host.lock_retry_ns),
+          "a new leader must commit a lock before it serves clients. If it is deposed first, it "
+          "sleeps for this long, even if it is elected again, and then hands over (Vault); "
+          "default: 0s, for no lock",
+          .field.exercise = &asking, NOT_IN_KRAFT(NULL)),
     SPECIAL("snapshot", APPLY(apply_snapshot),
             "snapshot and log compaction settings, as {\"every\": entries, \"keep\": "
             "entries, \"size\": bytes, \"make\": time, \"restore\": time, \"interval\": "

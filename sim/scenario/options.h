@@ -74,10 +74,11 @@ struct host_options {
                                             could not reach; doubles each time. 0: none */
     struct snapshot_options snapshot;
     uint32_t restart_factor; /* its first election timeout after a restart is so much longer */
-    bool boltdb;          /* it stores term, vote and log in BoltDB, not in one write-ahead log */
-    uint64_t parting_ns;  /* a leader that got SIGTERM waits so long before it hands over */
-    uint64_t takeover_ns; /* a new leader waits so long for all members; 0: for none */
-    bool apply_syncs;     /* entries count as applied once the database has committed them */
+    bool boltdb;            /* it stores term, vote and log in BoltDB, not in one write-ahead log */
+    uint64_t parting_ns;    /* a leader that got SIGTERM waits so long before it hands over */
+    uint64_t takeover_ns;   /* a new leader waits so long for all members; 0: for none */
+    uint64_t lock_retry_ns; /* the sleep after a failed attempt at the lock; 0: it has no lock */
+    bool apply_syncs;       /* entries count as applied once the database has committed them */
     bool applies_between_writes; /* a leader applies nothing while it writes its log */
     uint64_t batch_interval_ns;  /* between the commits of its database; 0: it has none */
     bool restore_blocks; /* a follower acknowledges a snapshot only when it has restored it */

@@ -4,6 +4,9 @@ While no fault affects the connections between two nodes, raftsim normally deliv
 instead of simulating packets (the slow path). A negligible bandwidth limit and duplication rate force the slow path
 everywhere. Random TCP scenarios must give the same mean metrics with and without these settings.
 
+Seeds from 1000 on are latency spikes of about half of hashicorp/raft's lease, which a leader survives only if its replies
+are spread out. They need a few hundred runs.
+
 usage: calm_routes.py PROGRAM FOLDER FIRST_SEED LAST_SEED [RUNS]
 Fails if a metric differs, and prints its mean on the fast path ("calm") and on the slow path ("awake").
 The scenarios stay in FOLDER."""
@@ -26,6 +29,7 @@ METRICS = ["leaders.count", "terms.begun", "campaigns", "outage.total_ms", "comm
            "read.latency_ms", "produce.acked", "produce.latency_ms"]
 # A difference counts only if it exceeds both this many standard errors and this share of the larger mean.
 STANDARD_ERRORS, SHARE = 4, 0.05
+FIRST_SPIKE_SEED = 1000
 
 Json = dict[str, Any]
 
@@ -72,6 +76,21 @@ def random_scenario(seed: int) -> Json:
             "timeline": [random_fault(chance, at_ms, scale) for at_ms in [4000, 6500][:chance.randint(1, 2)]]}
 
 
+def random_spike(seed: int) -> Json:
+    chance = random.Random(seed)
+    preset, scale = chance.choice([("nomad", 1), ("nomad", 1), ("hashicorp-1.6", 1), ("consul", 5)])
+    latency_ms = chance.choice([1, 5, 20, 20, 30])
+    links, ways = chance.choice([({}, 2), ({}, 2), ({"from": "leader", "to": "others"}, 1),
+                                 ({"from": "others", "to": "leader"}, 1)])
+    round_trip_ms = 500 * scale + chance.randint(-60, 8 * latency_ms)
+    clients = chance.choice([[], [], [{"propose": {"every": "100ms", "from": f"{4 * scale}s"}, "timeout": "1s"}]])
+    return {"duration": f"{7 * scale}s", "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": preset}},
+            "network": {"transport": "tcp", "latency": {"uniform": [f"{latency_ms}ms", f"{latency_ms * 1250}us"]}},
+            "disk": {"fsync": chance.choice(["0s", "2ms"])}, "clients": clients,
+            "timeline": [{"at": {"uniform": [f"{5000 * scale}ms", f"{5500 * scale}ms"]}, "do": "delay", **links,
+                          "add": f"{round_trip_ms // ways}ms", "for": f"{1200 * scale}ms", "optional": True}]}
+
+
 def sweep_metric_values(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, list[float]]:
     """Sweeps the scenario, and returns the per-run values of each metric in METRICS. Exits if a run is missing."""
     ran = subprocess.run([program, "sweep", str(file), "--runs", runs, "--jobs", "1", "--format", "csv", *flags],
@@ -98,7 +117,7 @@ def main() -> None:
     differences = 0
     for seed in range(int(first), int(last) + 1):
         file = Path(folder) / f"calm-{seed}.json"
-        file.write_text(json.dumps(random_scenario(seed)))
+        file.write_text(json.dumps(random_spike(seed) if seed >= FIRST_SPIKE_SEED else random_scenario(seed)))
         fast, slow = (sweep_metric_values(program, file, runs, []),
                       sweep_metric_values(program, file, runs, FORCE_SLOW_PATH))
         for metric in METRICS:

@@ -49,6 +49,11 @@ static const char dead_node[] = "'duration': '70s', 'clients': [" WRITER "], 'ti
 static const char silent_leader[] =
     "'duration': '40s', 'network': {'transport': 'tcp', 'latency': '5ms'}, 'clients': [" WAITER
     "], 'timeline': [{'at': '10s', 'do': 'isolate', 'node': 'leader'}]";
+static const char deposed_at_once[] =
+    "'duration': '60s', 'network': {'latency': '5ms'}, 'clients': [" WAITER "], 'timeline': ["
+    "{'at': '100ms', 'do': 'campaign', 'node': 'n1'},"
+    "{'when': {'record': 'became_leader'}, 'do': 'campaign', 'node': 'n2'},"
+    "{'at': '3s', 'do': 'campaign', 'node': 'n1'}]";
 static const char lone_voter[] =
     "'duration': '10s', 'cluster': {'nodes': 1}, 'disk': {'fsync': '60ms'},"
     "'clients': [" WAITER "]";
@@ -148,6 +153,7 @@ static const struct trial {
     {"request_timeout", "'1s'", silent_leader, NULL},
     {"new_leader_waits", "'5s'", silent_leader, NULL},
     {"new_leader_drains", "true", silent_leader, NULL},
+    {"lock_retry", "'20s'", deposed_at_once, NULL},
     {"snapshot", "{" COMPACT "}", dead_node, "'snapshot': {'every': 0}"},
     {"no_transport", "true", elections, NULL},
     {"no_loop", "true", elections, NULL},

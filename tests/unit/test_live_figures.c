@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/file.h"
+#include "sim/base/object.h"
 #include "sim/live/compare/page.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
@@ -253,6 +255,31 @@ TEST(a_difference_is_reported_with_its_size_and_called_slight_only_with_enough_s
     }
 }
 
+/* Each real run has a long outage and a quick handover. Each simulated run has one outage. The loop
+ * index _i is 1 if the real runs have twice the downtime, and 0 if they have the same. */
+TEST_EACH(quick_handovers_do_not_make_real_runs_look_better, 0, 2)
+{
+    struct stage stage;
+    stage_open(&stage, "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}");
+    struct server server = {.system = &system_etcd};
+    struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = 20};
+    size_t failover = live_metric_index_by_name("failover.outage_ms");
+    size_t downtime = live_metric_index_by_name("outage.total_ms");
+    double outage_ms = _i ? 12000 : 6000;
+    study.real[failover] = with_last_replaced(evenly_spaced_samples(40, 100, 20), 20, outage_ms);
+    study.real[downtime] = evenly_spaced_samples(20, outage_ms, 200);
+    study.simulated[failover] = evenly_spaced_samples(1000, 6000, 200);
+    study.simulated[downtime] = evenly_spaced_samples(1000, 6000, 200);
+    live_study_judge(&study);
+    const char *reason = live_study_describe_verdict(&study);
+    ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
+    ck_assert_msg(strstr(reason, _i ? "differ in downtime per run: the median is 12.1 s"
+                                    : "no difference was found in downtime per run"),
+                  "%s", reason);
+    live_study_close(&study);
+    stage_close(&stage);
+}
+
 /* ---- simulated runs in place of real ones ---- */
 
 /* Simulates `count` runs with consecutive seeds, and adds their samples to `samples`, an array with
@@ -413,4 +440,54 @@ TEST_EACH(outages_are_not_compared_if_the_server_would_not_show_their_beginning,
     ck_assert(live_study_can_compare_metric(&study, live_metric_index_by_name("elections")));
     live_study_close(&study);
     stage_close(&stage);
+}
+
+/* ---- recorded runs of real servers ---- */
+
+static void open_recorded_scenario(struct stage *stage, const char *name)
+{
+    char *text = file_text(str("reports/data/spikes/%s.json", name));
+    ck_assert_ptr_nonnull(text);
+    for (char *quote = text; (quote = strchr(quote, '"'));)
+        *quote = '\'';
+    *strrchr(text, '}') = '\0';
+    stage_open(stage, text + 1);
+    free(text);
+}
+
+static void add_recorded_samples(struct live_study *study, const cJSON *result)
+{
+    const cJSON *figure, *sample;
+    cJSON_ArrayForEach(figure, cJSON_GetObjectItem(result, "figures"))
+    {
+        const cJSON *real = cJSON_GetObjectItem(figure, "real");
+        const cJSON *late = cJSON_GetObjectItem(real, "late_ms")->child;
+        cJSON_ArrayForEach(sample, cJSON_GetObjectItem(real, "samples"))
+        {
+            metric_sample_list_add(&study->real[live_metric_index_by_name(figure->string)],
+                                   cJSON_IsNull(sample) ? INFINITY : sample->valuedouble,
+                                   late->valuedouble);
+            late = late->next;
+        }
+    }
+    study->done = study->real[live_metric_index_by_name("elections")].count;
+}
+
+TEST_EACH(recorded_spikes_and_firewalls_of_vault_and_nomad_agree_with_the_simulation, 0, 3)
+{
+    static const char *const names[] = {"vault-spike", "vault-reset", "nomad-spike"};
+    struct stage stage;
+    struct server server = {.system = _i < 2 ? &system_vault : &system_nomad};
+    struct live_study study = {.plan.server = &server, .scenario = &stage.scenario};
+    char *text = file_text("reports/data/reality.json");
+    cJSON *results = cJSON_Parse(text);
+    open_recorded_scenario(&stage, names[_i]);
+    add_recorded_samples(&study, cJSON_GetObjectItem(results, names[_i]));
+    add_samples_from_runs(&stage, 1, 300, study.simulated);
+    live_study_judge(&study);
+    ck_assert_msg(study.agreement == AGREEMENT_AGREES, "%s", live_study_describe_verdict(&study));
+    live_study_close(&study);
+    stage_close(&stage);
+    cJSON_Delete(results);
+    free(text);
 }

@@ -121,6 +121,25 @@ TEST(without_acknowledgements_no_new_data_is_sent_after_the_first_timeout)
     close_pair(&pair);
 }
 
+/* The loop index _i is 1 if the original packet was only late, and 0 if it was lost. */
+TEST_EACH(the_window_is_restored_only_after_a_needless_timeout, 0, 2)
+{
+    struct pair pair = established_pair();
+    struct tcp_packet original;
+    tcp_write(&pair.ends[0], 64);
+    ck_assert(tcp_output(&pair.ends[0], 0, &original));
+    pair.loss_percent[0] = 100;
+    run_until_ms(&pair, 500);
+    ck_assert_uint_eq(pair.ends[0].window, 1);
+    pair.loss_percent[0] = 0;
+    if (_i)
+        tcp_receive(&pair.ends[1], pair.now_ns, &original);
+    run_until_ms(&pair, 1000);
+    ck_assert_uint_eq(pair.ends[0].acked, 64);
+    ck_assert_int_eq(pair.ends[0].window >= TCP_WINDOW_FIRST, _i);
+    close_pair(&pair);
+}
+
 TEST(a_lost_packet_blocks_the_next_and_is_resent_when_the_next_is_acknowledged)
 {
     struct pair pair = established_pair();

@@ -7,6 +7,7 @@
 #include "sim/cluster/world/call_faults.h"
 #include "sim/cluster/world/client.h"
 #include "sim/cluster/world/database.h"
+#include "sim/cluster/world/lock.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 
@@ -542,10 +543,10 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    if (!node_takes_clients(node))
+    bool open = node_takes_clients(node) && !lock_refuses_clients(world, node);
+    if (!open)
         call_turned_away(world, node, event->number);
-    if (!node_takes_clients(node) || node_defers(world, node, event) ||
-        call_held(world, node, event, event->number))
+    if (!open || node_defers(world, node, event) || call_held(world, node, event, event->number))
         return;
     struct call *call = call_at(&world->state, event->number);
     client_carried(world, call->client,

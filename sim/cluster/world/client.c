@@ -5,6 +5,7 @@
 #include "sim/cluster/world/call.h"
 #include "sim/cluster/world/call_faults.h"
 #include "sim/cluster/world/endpoints.h"
+#include "sim/cluster/world/lock.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/takeover.h"
@@ -142,12 +143,17 @@ static void learn(struct world *world, uint32_t number, uint32_t leader)
         world->clients[number - 1].believed = leader;
 }
 
-/* A follower that passes its leader's answer on also passes on that the leader is closing, or has
- * closed its port. Only clients with "reconnect" simulate closed connections. */
+/* A follower that passes its leader's answer on also passes on that a firewall rejects its packets,
+ * that the leader is closing, or that the leader has closed its port. Only clients with "reconnect"
+ * simulate closed connections. */
 static bool proxies_in_vain(const struct world *world, const struct node *node, uint32_t number)
 {
     const struct node *leader = &world->nodes[node->lead];
-    if (!node->state.host.proxies || !node->lead || node_takes_clients(leader))
+    if (!node->state.host.proxies || !node->lead)
+        return false;
+    if (link_rejects(world, node->state.id, node->lead))
+        return !node->state.held;
+    if (node_takes_clients(leader))
         return false;
     return leader->state.running ||
            (number && world->state.scenario->clients[number - 1].reconnects && !leader->unpowered &&
@@ -168,7 +174,8 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    bool open = node_takes_clients(node) && !proxies_in_vain(world, node, number);
+    bool open = node_takes_clients(node) && !proxies_in_vain(world, node, number) &&
+                !lock_refuses_clients(world, node);
     if (!open || !node_runs(&world->state, node->state.id))
         learn(world, number, RAFT_NONE);
     if (!open && world->state.calls)

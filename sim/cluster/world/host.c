@@ -5,6 +5,7 @@
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/lock.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/successor.h"
@@ -168,6 +169,8 @@ void host_started(struct world *world, struct node *node)
         lengthen_first_timeout(world, node);
     if (has_takeover(&node->state.host))
         takeover_start(world, node);
+    if (node->state.host.lock_retry_ns && !world->processes)
+        lock_start(world, node);
     if (!node->state.host.skip_first_ticks)
         return;
     if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
@@ -209,7 +212,8 @@ static bool hands_over(struct world *world, struct node *node)
 {
     if (node->state.hands_over)
         return node->state.role == RAFT_LEADER || node->lead == RAFT_NONE;
-    bool can = node->state.host.hands_over && !(node->state.backend.lacks >> RAFT_TRANSFER & 1);
+    bool can = node->state.host.hands_over && !node->state.awaits_lock &&
+               !(node->state.backend.lacks >> RAFT_TRANSFER & 1);
     uint32_t to = can && node->state.role == RAFT_LEADER ? successor_of(world, node) : RAFT_NONE;
     if (!to)
         return false;

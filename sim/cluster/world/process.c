@@ -186,6 +186,8 @@ static void stop(struct world *world, struct node *node, enum crash_how how)
 {
     effect_review_all(world);
     node->state.running = node->state.leaves = node->awaits_start = false;
+    node->state.awaits_lock = false;
+    node->lock = (struct lock){0};
     node->downs += node->stops;
     node->stops = 0;
     node->armed_any = node->timed = false;

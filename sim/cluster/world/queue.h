@@ -39,6 +39,7 @@ enum event_kind {
     EVENT_AUTOPILOT, /* the leader looks at the members (sim/cluster/world/autopilot.h) */
     EVENT_SNAPSHOT,  /* the node may have finished making or restoring a snapshot */
     EVENT_DATABASE,  /* the timer or a sync of the node's database is due; number: incarnation */
+    EVENT_LOCK,      /* the timer `number` of the node's lock (sim/cluster/world/lock.h) */
     EVENT_HEALTH,    /* is the cluster healthy? (sim/cluster/world/roll.h) */
     EVENT_SUPERVISOR, /* restarts a process that exited; number: node.panics at that exit */
 };

@@ -16,11 +16,13 @@ static bool can_reach(const struct cluster_state *cluster, uint32_t own, uint32_
 }
 
 /* Returns true if the commands that the node forwarded to a leader hang, because that leader is
- * unreachable. If the leader's process has exited, the connection is reset and nothing hangs. */
+ * unreachable. If the leader's process has exited, or a firewall rejects the node's own packets,
+ * the connection is reset and nothing hangs. */
 static bool forwarded_commands_hang(const struct world *world, const struct node *node)
 {
     uint32_t id = node->takeover.proxied_to;
     return node->state.host.awaits_proxied && id && !can_reach(&world->state, node->state.id, id) &&
+           !link_rejects(world, node->state.id, id) &&
            (world->nodes[id].state.running || world->nodes[id].unpowered > 0);
 }
 

@@ -210,6 +210,8 @@ static void on_retransmission_timeout(struct tcp *tcp, uint64_t now_ns)
         tcp_close(tcp);
         return;
     }
+    if (!tcp_is_recovering(tcp))
+        tcp->undo = (struct tcp_undo){now_ns, tcp->window, tcp->threshold};
     detect_losses(tcp, UINT64_MAX);
     tcp->recover = tcp->sent;
     tcp->window = 1;
@@ -244,6 +246,22 @@ static bool is_range_acknowledged(const struct tcp_packet *packet, struct tcp_ra
     return data.to <= packet->ack;
 }
 
+/* Judges a timeout by the first new acknowledgement. If that echoes a timestamp from before the
+ * retransmission, the original packet was only late. Nothing then counts as lost, and the window is
+ * restored (tcp_try_undo_loss). */
+static void undo_timeout_if_needless(struct tcp *tcp, uint64_t echo_ns)
+{
+    if (echo_ns < tcp->undo.timeout_ns) {
+        for (size_t i = tcp->first; i < tcp->end; i++)
+            if (tcp->segments[i].state == SEGMENT_LOST)
+                set_segment_state(tcp, &tcp->segments[i], SEGMENT_IN_FLIGHT);
+        tcp->window = tcp->undo.window;
+        tcp->threshold = tcp->undo.threshold;
+        tcp->recover = tcp->acked;
+    }
+    tcp->undo.timeout_ns = 0;
+}
+
 /* Marks the acknowledged segments, detects lost ones, and updates the round-trip estimate, the
  * congestion window and the timers. */
 static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
@@ -274,6 +292,8 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
         update_rtt_estimate(tcp, now_ns - oldest_ns);
     else if (advances)
         update_rtt_estimate(tcp, now_ns - packet->echo_ns);
+    if (advances)
+        undo_timeout_if_needless(tcp, packet->echo_ns);
     detect_losses(tcp, arrived);
     if (packets > 0)
         adjust_window(tcp, packets, advances);

@@ -2,8 +2,8 @@
  *
  * Written bytes, packets and the time go in; packets and a deadline come out. It has the handshake,
  * selective and delayed acknowledgements, retransmission with back-off (RFC 6298), loss detection
- * and the tail loss probe (RFC 8985), and a congestion window (RFC 5681). Nagle's algorithm is off,
- * and the receiver's buffer never fills. */
+ * and the tail loss probe (RFC 8985), a congestion window (RFC 5681) and the detection of needless
+ * timeouts (RFC 3522). Nagle's algorithm is off, and the receiver's buffer never fills. */
 #ifndef SIM_CLUSTER_WORLD_TCP_H
 #define SIM_CLUSTER_WORLD_TCP_H
 
@@ -60,6 +60,11 @@ struct tcp {
     uint64_t probe_end; /* a tail loss probe is out until `acked` reaches this */
     uint64_t recover;   /* loss recovery lasts until `acked` reaches this */
     bool fast_recovery; /* the current recovery has had no timeout */
+    /* The state before the timeout that began the current recovery, in case that was needless. */
+    struct tcp_undo {
+        uint64_t timeout_ns; /* 0 if there is nothing to undo */
+        uint32_t window, threshold;
+    } undo;
 
     /* The retransmission timer. */
     uint64_t rtt_ns, deviation_ns; /* smoothed round-trip time and its deviation */

@@ -11,6 +11,7 @@
 #include "sim/cluster/world/disk.h"
 #include "sim/cluster/world/effect.h"
 #include "sim/cluster/world/host.h"
+#include "sim/cluster/world/lock.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
@@ -124,7 +125,8 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->state.members_from = world->state.snapshot_sync_ns = 0;
     world->autopilot = (struct autopilot){0};
     world->state.ledger = &world->ledger;
-    world->any_snapshots = world->any_takeover = false;
+    world->any_snapshots = world->any_takeover = world->any_lock = false;
+    world->lock_timers = 0;
     ledger_clear(&world->ledger);
     stream_open(&world->stream);
     if (scenario->has_election_step && !world->processes)
@@ -214,6 +216,9 @@ static inline void happen(struct world *world, struct event *event, struct momen
         break;
     case EVENT_ROUTE:
         transport_handle_timer(world, event);
+        break;
+    case EVENT_LOCK:
+        lock_handle_timer(world, event);
         break;
     case EVENT_PEERS:
         host_look(world, event);

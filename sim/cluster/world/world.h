@@ -89,6 +89,20 @@ struct takeover {
     uint64_t closes_ns; /* when it closes the connection to that silent leader, or 0 */
 };
 
+/* See sim/cluster/world/lock.h. */
+struct lock {
+    enum lock_phase {
+        LOCK_WAITING, /* for a report that the node has become the leader */
+        LOCK_COMMITTING,
+        LOCK_HELD,
+        LOCK_RELEASING, /* for the time of `hand_over_after` */
+        LOCK_SLEEPING
+    } phase;
+    bool committed;   /* the node leads, and has committed an entry of its term */
+    uint32_t reports; /* unread gains and losses of leadership */
+    uint32_t timer;   /* the number of the pending EVENT_LOCK, or 0 */
+};
+
 /* See sim/cluster/world/database.h. */
 struct database {
     bool dirty;   /* entries were applied since the last commit, and the next one is scheduled */
@@ -147,6 +161,7 @@ struct node {
     struct seat seat;
     struct snapshots snapshots;
     struct takeover takeover;
+    struct lock lock;
     struct database database;
     uint32_t panics; /* how often it has ended itself */
 };
@@ -238,9 +253,11 @@ struct world {
     struct stream stream;
     struct autopilot autopilot;
     struct raft_ledger ledger;
-    bool any_snapshots; /* some node has stored one */
-    bool any_takeover;  /* a node that has_takeover has started */
-    struct roll *roll;  /* see roll.h; NULL until a scenario needs it */
+    bool any_snapshots;   /* some node has stored one */
+    bool any_takeover;    /* a node that has_takeover has started */
+    bool any_lock;        /* a node with `lock_retry` has started */
+    uint32_t lock_timers; /* set so far */
+    struct roll *roll;    /* see roll.h; NULL until a scenario needs it */
 };
 
 /* ---- life of a run ---- */
@@ -317,6 +334,11 @@ void node_propose(struct world *world, uint32_t id, uint64_t bytes);
 /* Counted, directed. Emit a `links` record once after a batch of changes. */
 void link_cut(struct world *world, uint32_t from, uint32_t to, bool resets);
 void link_mend(struct world *world, uint32_t from, uint32_t to, bool resets);
+/* Returns true if a firewall answers the packets on this link with a reset. */
+static inline bool link_rejects(const struct world *world, uint32_t from, uint32_t to)
+{
+    return world->resets[(size_t)from * world->state.stride + to] > 0;
+}
 /* Sends on a message that was held back. Takes the packet. */
 void net_release(struct world *world, struct packet *packet);
 

@@ -212,5 +212,10 @@ struct distance compare_real_with_simulated(const struct metric_sample_list *rea
     distance.resolution =
         min_detectable_shift(simulated, distance.critical) + slack + distance.noise;
     measure_difference(&distance, real, simulated, tolerance);
+    distance.by_tail =
+        distance.tail.found && (!distance.shifted || fabs(distance.share) < SLIGHT_SHARE);
+    distance.more = distance.by_tail ? distance.tail.real * simulated->count >
+                                           distance.tail.simulated * real->count
+                                     : distance.share > 0;
     return distance;
 }

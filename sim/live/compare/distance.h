@@ -45,7 +45,9 @@ struct distance {
     /* The relative difference: negative if the real value is less, infinite if only one value is 0
      * or unfinished. */
     double share;
-    bool large; /* the samples differ, and more than slightly */
+    bool by_tail; /* the outliers describe the difference better than that statistic */
+    bool more;    /* by that description, the real values are the larger ones */
+    bool large;   /* the samples differ, and more than slightly */
 };
 
 /* Tests whether a metric's real samples differ significantly from its simulated ones, and returns

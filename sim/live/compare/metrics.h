@@ -44,6 +44,7 @@ struct live_metric {
     /* How many of raftsim's probe writes the measured time includes. On a server that logs no
      * commits, a probe write detects the end of each outage. */
     enum { PROBED_NEVER, PROBED_ONCE, PROBED_PER_ELECTION } probed;
+    bool felt; /* it is a run's time without service, which is what users feel */
     void (*add_samples)(const struct sample_source *source);
 };
 

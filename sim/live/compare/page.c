@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 #include "sim/show/grid.h"
 #include "sim/show/notes.h"
@@ -64,20 +65,33 @@ static const char *describe_tail_difference(const struct live_study *study, size
                str_count(distance->tail.simulated), str_count(study->simulated[at].count));
 }
 
+/* Returns a clause that says that users would not notice the difference, or "" if they might. */
+static const char *describe_unchanged_service(const struct live_study *study)
+{
+    struct strs agreeing = {0};
+    for (size_t i = 0; i < LIVE_METRICS; i++) {
+        if (!live_metric_at(i)->felt || !live_study_is_metric_judged(study, i))
+            continue;
+        if (strcmp(live_study_metric_verdict(study, i), "agrees") != 0)
+            return "";
+        strs_add(&agreeing, live_metric_at(i)->words);
+    }
+    return IF(agreeing.count, "; no difference was found in %s", strs_join(agreeing, " or "));
+}
+
 /* Returns how the metric behind the verdict differs, and which failover phase differs most. */
 static const char *describe_main_difference(const struct live_study *study)
 {
     const struct live_metric *metric = live_metric_at(study->culprit);
     const struct distance *distance = &study->distances[study->culprit];
-    bool is_tail =
-        distance->tail.found && (!distance->shifted || fabs(distance->share) < SLIGHT_SHARE);
-    return str("the real runs differ%s in %s: %s%s%s", IF(study->slight, " slightly"),
+    return str("the real runs differ%s in %s: %s%s%s%s", IF(study->slight, " slightly"),
                metric->words,
-               is_tail ? describe_tail_difference(study, study->culprit)
-                       : describe_differing_statistic(metric, distance),
+               distance->by_tail ? describe_tail_difference(study, study->culprit)
+                                 : describe_differing_statistic(metric, distance),
                IF(study->slight, "; no figure differs by %.0f %% or more", 100 * SLIGHT_SHARE),
                IF(study->phase < LIVE_METRICS, "; the \"%s\" phase differs most",
-                  live_metric_at(study->phase)->words));
+                  live_metric_at(study->phase)->words),
+               describe_unchanged_service(study));
 }
 
 /* Returns why the verdict is undecided: the machine's timing noise can explain a difference, or

@@ -231,6 +231,18 @@ static size_t most_different_metric(const struct live_study *study)
     return culprit;
 }
 
+/* Returns the metric to name for a difference in `found`. If the time without service differs in
+ * the opposite direction, that is named instead. Otherwise a run with one long outage and one quick
+ * handover would look better than a run with a single shorter outage. */
+static size_t metric_to_name(const struct live_study *study, size_t found)
+{
+    for (size_t i = 0; i < LIVE_METRICS && !live_metric_at(found)->felt; i++)
+        if (live_metric_at(i)->felt && live_study_is_metric_judged(study, i) &&
+            study->distances[i].differs && study->distances[i].more != study->distances[found].more)
+            return i;
+    return found;
+}
+
 /* Returns the overall verdict of comparing the real runs with the simulated ones. */
 static enum agreement decide_live_verdict(const struct live_study *study)
 {
@@ -279,9 +291,11 @@ void live_study_judge(struct live_study *study)
     study->culprit = most_different_metric(study);
     study->agreement = decide_live_verdict(study);
     bool differs = study->agreement == AGREEMENT_DIFFERS;
-    study->phase = differs ? most_different_phase(study, study->culprit) : LIVE_METRICS;
     study->slight = differs && live_study_sample_count(study) >= SAMPLES_ENOUGH &&
                     !study->distances[study->culprit].large;
+    if (differs)
+        study->culprit = metric_to_name(study, study->culprit);
+    study->phase = differs ? most_different_phase(study, study->culprit) : LIVE_METRICS;
 }
 
 void live_study_close(struct live_study *study)

@@ -133,6 +133,10 @@ static void apply_other_record(struct mirror *mirror, struct record record)
                    KINDS(RECORD_SNAPSHOT_SENT, RECORD_SNAPSHOT_FAILED, RECORD_SNAPSHOT_RESTORED),
                    record.kind)) {
         world_emit(mirror->live->world, record);
+    } else if (record.kind == RECORD_LOCK_FAILED) {
+        record.term = view->term;
+        record.value = mirror->live->world->nodes[record.node].state.host.lock_retry_ns;
+        world_emit(mirror->live->world, record);
     } else if (record.kind == RECORD_REFUSED) {
         mirror_emit_trace_events(mirror, &note, 1);
     } else if (record.kind == RECORD_STEPPED_DOWN && leads) {

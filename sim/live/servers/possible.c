@@ -157,6 +157,7 @@ const char *first_differing_option(const struct node_options *a, const struct no
         {"remove_dead_after", DIFFERS(host.dead_after_ns)},
         {"followers", DIFFERS(host.refuses) || DIFFERS(host.proxies)},
         {"new_leader_drains", DIFFERS(host.awaits_proxied)},
+        {"lock_retry", DIFFERS(host.lock_retry_ns)},
         {"request_timeout", DIFFERS(host.request_ns)},
         {"snapshot", DIFFERS(host.snapshot.every) || DIFFERS(host.snapshot.keep) ||
                          DIFFERS(host.snapshot.interval_ns) || DIFFERS(host.snapshot.hold_ns) ||

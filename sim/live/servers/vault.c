@@ -169,6 +169,8 @@ static void read_log_line(struct deployment *deployment, uint32_t id, const char
      * entry. A client's write would succeed only later, after Vault's postUnseal. */
     if (strstr(line, "acquired lock, enabling active operation"))
         emit_logged_event(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
+    if (strstr(line, "core: failed to acquire lock"))
+        emit_logged_event(deployment, (struct record){.kind = RECORD_LOCK_FAILED, .node = id});
 }
 
 /* Returns true once all servers are voters and use their configured timeouts. Both take time.

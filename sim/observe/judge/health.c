@@ -13,7 +13,7 @@ static const uint8_t *const health_kinds =
     KINDS(RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
           RECORD_BECAME_LEADER, RECORD_COMMITTED, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
           RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS, RECORD_DISK_HUNG, RECORD_TRANSFERRING,
-          RECORD_ACTION_BEGIN, RECORD_ACTION_END);
+          RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_LOCK_RETRIED);
 
 const struct raft_members *health_members(const struct cluster_state *cluster, uint32_t id)
 {
@@ -147,11 +147,11 @@ static bool is_effective(const struct cluster_state *cluster, uint32_t id)
 }
 
 /* Its own term's first entry is committed: terms never fall along a log (figure 8 of the paper
- * shows why older entries do not count). */
+ * shows why older entries do not count). A Vault leader must also have committed its lock. */
 static bool has_committed(const struct cluster_state *cluster, uint32_t id)
 {
     const struct node_state *node = cluster->nodes[id];
-    if (node->view->commit + 1 < node->view->first || node->view->commit == 0)
+    if (node->view->commit + 1 < node->view->first || node->view->commit == 0 || node->awaits_lock)
         return false;
     return node_entry(node, node->view->commit).term == node->view->term;
 }

@@ -394,6 +394,16 @@ bool liveness_can_talk(const struct cluster_state *cluster, uint32_t id, uint32_
            !overload(cluster, &both, timing.greatest_ns);
 }
 
+/* Returns how long sleeps after failed locks may add to an outage: a leader that wakes hands over,
+ * and its successor may just have begun another sleep. */
+static uint64_t lock_sleeps_ns(const struct scenario *scenario)
+{
+    uint64_t longest_ns = 0;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        longest_ns = max_u64(longest_ns, scenario->nodes[id].host.lock_retry_ns);
+    return 2 * longest_ns;
+}
+
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
 static const char *objection(const struct cluster_state *cluster, uint64_t *within_ns)
 {
@@ -439,7 +449,8 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
                           greatest_loss(cluster, &all));
     if (!wait_ns)
         return "packet loss is too high for this many voters";
-    *within_ns = wait_ns + cluster->scenario->connections.recovery_ns;
+    *within_ns =
+        wait_ns + cluster->scenario->connections.recovery_ns + lock_sleeps_ns(cluster->scenario);
     return overload(cluster, &all, *within_ns);
 }
 
@@ -459,7 +470,7 @@ uint64_t liveness_longest_ns(const struct scenario *scenario)
         widen(&timing, &scenario->nodes[id].options, scenario_is_kraft(scenario));
     uint64_t rounds = UINT64_C(2) * PATIENCE * (raft_set_count(&scenario->members.voters) / 2 + 1);
     return (rounds > LONG_PATIENCE ? rounds : LONG_PATIENCE) * timing.greatest_ns +
-           scenario->connections.recovery_ns;
+           scenario->connections.recovery_ns + lock_sleeps_ns(scenario);
 }
 
 static void look_again_at(const struct cluster_state *cluster, uint64_t at_ns)

@@ -1,4 +1,5 @@
 """Laws about a fault that is too small to matter: only what happened may change a result, not what is listed."""
+import json
 from collections.abc import Iterator
 
 from incidents import Json, actions_of, broker_names, election_timeout_ms, ms, node_names, parse_ms, with_lossy_node
@@ -108,3 +109,20 @@ def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
             elif twins and ((new.name and new.ended == "replaced" and all(abs(old.start_ms - new.start_ms) >= timeout for old in twins))
                             or (behaves_alike(before, after) and all(old.cause != new.cause for old in twins))):
                 yield f"{fault['do']} turns {twins[0]} into {new}"
+
+
+@law()
+def delay_changes_nothing_earlier(case: Case) -> Iterator[str]:
+    """Adding a delay changes no record of the trace before the delay begins."""
+    start_ms = case.chance.randrange(parse_ms(case.incident["duration"]) // 4, parse_ms(case.incident["duration"]))
+    delay = {"id": "spike", "at": ms(start_ms), "do": "delay", "add": "300ms", "for": "2s"}
+    traces = (case.trace("incident", case.incident),
+              case.trace("delayed", case.incident | {"timeline": [*case.incident["timeline"], delay]}))
+    for old, new in zip(*(trace.splitlines() for trace in traces)):
+        if old == new:
+            continue
+        times_ns = [record["at_ns"] for record in map(json.loads, (old, new)) if "at_ns" in record]
+        if times_ns and min(times_ns) < start_ms * 1_000_000:
+            yield f"a delay at {start_ms} ms turns {old} into {new}"
+        if times_ns:
+            return
