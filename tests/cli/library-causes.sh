@@ -124,7 +124,7 @@ s/vote->index >= node->last/vote->index >= node->last + (node->state.term > 8)/
 s/if \\(message->index > node->match\\[peer\\]\\)//
 $early_timeout_now
 $keeps_newer_log"
-some=(library --runs 2 --only 'snapshot*,transfer-under-load,node-down-*,storm-of-cuts,reads-without-delay,swarm')
+some=(library --runs 2 --only 'snapshot-of-*,snapshots-uneven,members-with-snapshots,voters-demoted,transfer-*,reads-without-*,swarm')
 [ -z "${THOROUGH-}" ] || some=(library)
 build_library buggy "$five"
 test_buggy "a library with five bugs fails" 3 "${some[@]}"

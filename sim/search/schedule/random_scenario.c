@@ -300,8 +300,8 @@ static cJSON *log_of_term(uint64_t term, uint64_t count)
 }
 
 /* Starts from figure 8 of the Raft paper, which random faults seldom reach with compaction: one
- * voter led term 3, and has entries of that term where the others have entries of term 2. It starts
- * late, and the others keep so many entries that their snapshots end in term 2. */
+ * voter led term 2, and has entries of that term where the others have entries of term 1. It starts
+ * late, and the others keep so many entries that their snapshots end in term 1. */
 static void diverge_logs(struct draft *draft, struct dice *dice)
 {
     const struct scenario *cluster = &draft->cluster;
@@ -312,8 +312,8 @@ static void diverge_logs(struct draft *draft, struct dice *dice)
     for (uint32_t id = 0, nth = 1; (id = raft_set_next(&cluster->members.voters, id)); nth++) {
         cJSON *start = nth == stray
                            ? OBJECT(KEY("at", time_value(late_ns)), KEY("term", 3U),
-                                    KEY("log", log_of_term(3, dice_between(dice, 1, 2 * length))))
-                           : OBJECT(KEY("term", 4U), KEY("log", log_of_term(2, length)));
+                                    KEY("log", log_of_term(2, dice_between(dice, 1, 2 * length))))
+                           : OBJECT(KEY("term", 3U), KEY("log", log_of_term(1, length)));
         put_value(overrides, cluster->nodes[id].name,
                   OBJECT(KEY("start", start),
                          KEY("snapshot", OBJECT(KEY("every", 1U), KEY("keep", keep)))));

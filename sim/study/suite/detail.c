@@ -256,7 +256,7 @@ void suite_write_failure_briefly(const struct failed_run *failed, struct doc *do
     const struct silent_node silence = silent_node_find(run->silence, run->cluster);
     if (failed->cause->type == FAILED_RULE)
         DOC_SAY(doc, failed->cause->judge->sentence, .indent = 4);
-    if (failed->cause->type == FAILED_NO_LEADER && node_was_silent(silence))
+    if (node_was_silent(silence))
         print_node_behaviour_warning(silence, doc);
     if (failed->cause->type == FAILED_NO_LEADER)
         write_end_state(failed, BRIEF_CANDIDATES_SHOWN, doc);
