@@ -191,8 +191,14 @@ static struct found_delays delays_of_new_leader(const struct explain *explain,
     if (outage->outcome != OUTCOME_ELECTED ||
         outage->end_ns - outage->elected_ns < explain->cluster->shortest_timeout_ns / 10)
         return (struct found_delays){0};
-    return delays_between_leader_and_voters(explain, outage->leader, outage->elected_ns,
-                                            outage->end_ns);
+    const struct found_delays all = delays_between_leader_and_voters(
+        explain, outage->leader, outage->elected_ns, outage->end_ns);
+    struct found_delays kept = {0};
+    /* The commit did not wait for a message that was still on its way afterwards. */
+    for (uint32_t i = 0; i < all.count; i++)
+        if (all.items[i]->stall.at_ns <= outage->end_ns)
+            kept.items[kept.count++] = all.items[i];
+    return kept;
 }
 
 static void add_delay_lines(const struct explain *explain, struct found_delays found,

@@ -276,7 +276,8 @@ static void campaign_line(const struct explain *explain, uint32_t at, struct lin
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     lines_add(lines, str("%s %" PRIu64, campaign->prevote ? "pre" : "term", campaign->term),
-              campaign_text(explain, at));
+              campaign_text(explain, at))
+        ->names_term = true;
 }
 
 static void rest_line(const struct explain *explain, const uint32_t *told, uint32_t count,

@@ -5,9 +5,9 @@
 #include "sim/explain/partitions.h"
 #include "sim/explain/snapshots.h"
 #include "sim/observe/harms/churn.h"
-#include "sim/observe/harms/outages.h"
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/account.h"
+#include "sim/show/subject.h"
 
 /* Returns why data was lost: names the nodes that lost their disks or never restart. */
 static const char *data_loss_cause_text(const struct explain *explain, enum harm_id id)
@@ -30,27 +30,15 @@ static const char *data_loss_cause_text(const struct explain *explain, enum harm
 
 /* ---- clients that wait ---- */
 
-const char *long_wait_summary(const struct service_wait *wait)
-{
-    return str("Client %u completed no %s between %s and %s, although there was a leader for most "
-               "of that time.",
-               wait->flow.number, wait->flow.kind == FLOW_READS ? "reads" : "commands",
-               str_at(wait->from_ns), str_at(wait->to_ns));
-}
-
-static uint64_t client_waiting_since_ns(const struct explain *explain, uint32_t client)
-{
-    const struct harm_view view = harm_view_of(explain->cluster, explain->run->measures);
-    return min_u64(client_wait_start_ns(&view, (struct flow_id){client, FLOW_COMMANDS}),
-                   client_wait_start_ns(&view, (struct flow_id){client, FLOW_READS}));
-}
-
 /* Says since when the client has completed no request, and where it runs. */
-static const char *unserved_client_text(const struct explain *explain, uint32_t client)
+static const char *unserved_client_text(const struct explain *explain, enum harm_id harm)
 {
+    const struct run_part wait = subject_of_harm(explain->run, harm).part;
+    if (!wait.client || wait.partition)
+        return "";
+    uint32_t client = wait.client, running = 0;
     const struct client_plan *plan = &explain->page.scenario->clients[client - 1];
-    uint64_t since_ns = client_waiting_since_ns(explain, client);
-    uint32_t running = 0;
+    uint64_t since_ns = wait.time.from_ns;
     uint64_t until_ns = client_stop_time_ns(plan);
     for (uint32_t id = raft_set_next(&plan->near, 0); id; id = raft_set_next(&plan->near, id))
         running += explain->cluster->nodes[id]->running;
@@ -60,21 +48,6 @@ static const char *unserved_client_text(const struct explain *explain, uint32_t 
                str_at(until_ns))),
         IF(plan->placed, "It runs next to %s%s.", names_text(explain, &plan->near),
            IF(!running, ", which %s down", raft_set_count(&plan->near) == 1 ? "is" : "are")));
-}
-
-/* Describes the client that has waited longest, unless its wait is of ordinary length. */
-static const char *describe_longest_unserved_client(const struct explain *explain, enum harm_id id)
-{
-    uint32_t longest = 0;
-    uint64_t first_ns = NS_MAX;
-    for (uint32_t client = 1; client <= explain->page.scenario->client_count; client++) {
-        uint64_t since_ns = client_waiting_since_ns(explain, client);
-        longest = since_ns < first_ns ? client : longest;
-        first_ns = min_u64(first_ns, since_ns);
-    }
-    bool is_long = longest && explain->run->simulated_ns - first_ns >=
-                                  explain->run->account.signs[id].ordinary_ns;
-    return is_long ? unserved_client_text(explain, longest) : "";
 }
 
 /* ---- other harms ---- */
@@ -181,7 +154,7 @@ static const char *harm_details_text(const struct explain *explain, enum harm_id
 {
     static const char *(*const sentences[HARM_COUNT])(const struct explain *, enum harm_id) = {
         [HARM_data_lost] = data_loss_cause_text,
-        [HARM_clients_unserved] = describe_longest_unserved_client,
+        [HARM_clients_unserved] = unserved_client_text,
         [HARM_followers_behind] = followers_behind_text,
         [HARM_term_churn] = term_churn_text,
         [HARM_fault_not_fired] = why_fault_never_fired_text,

@@ -12,7 +12,5 @@ const char *worst_harm_summary(const struct explain *explain);
 /* Names and describes each of the less serious harms, except those that the explanation covers
  * elsewhere. */
 const char *lesser_harms_summary(const struct explain *explain);
-/* Dates the long wait of a client despite a working leader. */
-const char *long_wait_summary(const struct service_wait *wait);
 
 #endif

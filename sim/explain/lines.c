@@ -51,11 +51,9 @@ void lines_print(const struct page *page, struct lines lines)
 {
     for (uint32_t i = 0; i < lines.count; i++) {
         const struct labelled_line *line = &lines.items[i];
-        bool is_term =
-            strncmp(line->label, "term ", strlen("term ")) == 0; /* others may be names */
         const char *label =
-            str("  %s", is_term ? translate_raft_terms(page->scenario, line->label).text
-                                : shown_label(line->label));
+            str("  %s", line->names_term ? translate_raft_terms(page->scenario, line->label).text
+                                         : shown_label(line->label));
         bool is_number = *line->label && !line->label[strspn(line->label, "0123456789")];
         const char *hint = page->doc->format == DOC_TEXT ? line->hint : NULL;
         if (line->command)

@@ -3,15 +3,13 @@
 #include "sim/base/str.h"
 #include "sim/observe/harms/outages.h"
 
-static uint64_t leaderless_ns_during(const struct run *run, const struct service_wait *wait)
+uint64_t leaderless_ns_during(const struct run *run, struct interval time)
 {
     const struct episode *outages;
     uint32_t count = measures_episodes(run->measures, &outages);
     uint64_t sum_ns = 0;
-    for (uint32_t i = 0; i < count && outages[i].begin_ns < wait->to_ns; i++) {
-        uint64_t from_ns = max_u64(outages[i].begin_ns, wait->from_ns);
-        sum_ns += max_u64(min_u64(outages[i].end_ns, wait->to_ns), from_ns) - from_ns;
-    }
+    for (uint32_t i = 0; i < count && outages[i].begin_ns < time.to_ns; i++)
+        sum_ns += interval_overlap_ns(time, outages[i].begin_ns, outages[i].end_ns);
     return sum_ns;
 }
 
@@ -29,7 +27,8 @@ static bool is_wait_unexplained(const struct run *run, const struct service_wait
     bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
     if (plan->kind == CLIENT_PRODUCES || is_harm || length_ns < usual_ns + LONG_WAIT_NS)
         return false;
-    uint64_t leaderless_ns = leaderless_ns_during(run, wait);
+    uint64_t leaderless_ns =
+        leaderless_ns_during(run, (struct interval){wait->from_ns, wait->to_ns});
     return length_ns - usual_ns >= leaderless_ns + max_u64(leaderless_ns, LONG_WAIT_NS);
 }
 

@@ -1,19 +1,17 @@
-/* Chooses the partition whose story is told, and sums up its outage, the other partitions and the
- * clients' waits. Every figure is a row of the run's list of outages. */
+/* Sums up the outage of the partition whose story is told, the other partitions and the clients'
+ * waits. Every figure is a metric's part or a row of the run's list of outages. */
 
 #include "sim/observe/measure/partition_outage.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/explain/part_words.h"
 #include "sim/explain/partitions.h"
-#include "sim/explain/summary.h"
+#include "sim/explain/subject.h"
 #include "sim/explain/timeline.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
-#include "sim/observe/run/account.h"
-
-#define OUTAGES_OF_PARTITIONS (OUTAGES_OF(PARTITION) | OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT))
 
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own)
 {
@@ -48,132 +46,10 @@ const char *no_controller_text(const struct explain *explain,
         str_at(last->begin_ns));
 }
 
-/* ---- which partition ---- */
-
-/* Advances to the next outage of a partition's leader, writes, producers or consumers. */
-static bool next_outage(const struct explain *explain, struct outage *row)
-{
-    while (outage_next(explain->run->measures, OUTAGES_OF_PARTITIONS, row))
-        if (!is_client_commands_or_reads(row->who) &&
-            (!row->cold_start || row->ending == ENDED_NEVER))
-            return true;
-    return false;
-}
-
-static uint32_t partition_of(const struct explain *explain, const struct outage *row)
-{
-    return flow_partition(measures_service(explain->run->measures), row->who);
-}
-
-/* Returns true for a producer's wait, or for blocked writes where no producer measured them. */
-static bool is_write_stall(const struct explain *explain, const struct outage *row)
-{
-    if (row->subject == OUTAGE_OF_WRITES)
-        return outage_length_ns(row) >= LONG_WAIT_NS &&
-               !measures_service(explain->run->measures)->partitions[row->who.number].flow.served;
-    return row->subject == OUTAGE_OF_CLIENT && row->who.kind == FLOW_PARTITION;
-}
-
-/* Returns false unless the harm names a partition or a client, and else stores it. */
-static bool find_victim(const struct harm_sign *sign, enum harm_id harm, struct flow_id *who)
-{
-    const uint32_t of_flows = HARM_BIT(clients_unserved) | HARM_BIT(client_outage) |
-                              HARM_BIT(backlog) | HARM_BIT(requests_failed);
-    if (harm == HARM_not_survived)
-        return find_flow_not_survived(sign, who);
-    if (harm == HARM_partitions_down)
-        *who = (struct flow_id){sign->subject, FLOW_PARTITION};
-    else if (harm == HARM_long_outage && sign->subject)
-        *who = (struct flow_id){sign->subject - 1, FLOW_PARTITION};
-    else if (harms_have(of_flows, harm))
-        *who = decode_client_or_partition(sign->subject);
-    else
-        return false;
-    return true;
-}
-
-/* Returns 0 unless the row is of the partition or consumer that the verdict names. Returns more if
- * it also has the verdict's end or length. */
-static uint32_t agreement_with_verdict(const struct explain *explain, const struct outage *row)
-{
-    enum harm_id harm = account_most_serious(&explain->run->account);
-    const struct records_lost *lost = largest_loss_of_records(explain);
-    struct flow_id who;
-    if (harm == HARM_COUNT)
-        return 0;
-    if (lost && (harm == HARM_data_lost || harm == HARM_safety))
-        return row->subject == OUTAGE_OF_PARTITION && row->who.number == lost->partition &&
-                       row->from_ns <= lost->at_ns
-                   ? 1 + (uint32_t)row->next /* the last failover before the loss */
-                   : 0;
-    const struct harm_sign *sign = &explain->run->account.signs[harm];
-    bool of_leader = harm == HARM_partitions_down || harm == HARM_long_outage;
-    if (!find_victim(sign, harm, &who) || who.kind != row->who.kind ||
-        who.number != row->who.number || of_leader != (row->subject == OUTAGE_OF_PARTITION))
-        return 0;
-    /* Show only the longest wait of a series. */
-    if (harm == HARM_client_outage && sign->count > 1)
-        return 1U + (row->to_ns > sign->began_ns && row->from_ns < sign->ended_ns);
-    bool same_end = harm_at(harm)->kind == HARM_STATE ? row->ending == ENDED_NEVER
-                                                      : row->to_ns == sign->ended_ns;
-    return 1U + same_end + (outage_length_ns(row) == sign->length_ns);
-}
-
-struct story partition_story(const struct explain *explain)
-{
-    struct story story = {0};
-    uint32_t best = 0;
-    for (struct outage row = {0}; next_outage(explain, &row);) {
-        uint32_t agreement = agreement_with_verdict(explain, &row);
-        if (!agreement && row.subject != OUTAGE_OF_PARTITION && !is_write_stall(explain, &row))
-            continue;
-        if (story.found &&
-            (agreement != best ? agreement < best
-                               : outage_length_ns(&row) <= outage_length_ns(&story.outage)))
-            continue;
-        best = agreement;
-        story = (struct story){true, agreement > 0, partition_of(explain, &row), row};
-    }
-    /* A consumer that waits during an outage waits a little longer. That is not another story. */
-    const struct outage first = story.outage;
-    for (struct outage row = {0}; !best && next_outage(explain, &row);)
-        if (row.who.kind == FLOW_CONSUMER &&
-            (row.from_ns > first.to_ns || row.to_ns < first.from_ns) &&
-            outage_length_ns(&row) > outage_length_ns(&story.outage))
-            story = (struct story){true, false, partition_of(explain, &row), row};
-    return story;
-}
-
 bool has_partition_outage_over(const struct explain *explain, uint64_t least_ns)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     return run_partition_outages(explain->run, outages) && outages[0].length_ns > least_ns;
-}
-
-static struct interval story_period(const struct explain *explain, const struct story *story)
-{
-    struct interval period = {story->outage.from_ns, story->outage.to_ns};
-    const struct records_lost *lost = largest_loss_of_records(explain);
-    if (lost && story->is_of_verdict && lost->partition == story->partition &&
-        lost->from != lost->to)
-        period.to_ns = max_u64(period.to_ns, lost->at_ns);
-    return period;
-}
-
-struct lines story_timeline(const struct explain *explain, const struct story *story)
-{
-    return partition_timeline(explain, story->partition, story_period(explain, story),
-                              LABEL_WITH_TIME);
-}
-
-const char *story_faults_text(const struct explain *explain, const struct story *story)
-{
-    return partition_faults_text(explain, story->partition, story_period(explain, story));
-}
-
-const char *story_old_leader_text(const struct explain *explain, const struct story *story)
-{
-    return partition_old_leader_text(explain, story->partition, story_period(explain, story));
 }
 
 /* ---- in words ---- */
@@ -222,104 +98,157 @@ static const struct late_writes *find_deposed_leader(const struct explain *expla
     return late && late->deposed ? late : NULL;
 }
 
-/* Returns true if the text gives the length of the whole failover, as a verdict without a harm
- * does. Otherwise it gives the time without a working leader. */
+/* Returns true if the text gives the length of the whole failover, as failover_ms does. Otherwise
+ * it gives the time without a working leader. */
 static bool tells_whole_failover(const struct explain *explain,
-                                 const struct partition_episode *failover, bool is_harm)
+                                 const struct partition_episode *failover, bool only_downtime)
 {
     uint64_t length_ns = failover_length_ns(explain->run, failover);
     uint64_t down_ns = downtime_ns(failover, failover->begin_ns + length_ns);
-    return failover->outcome == PARTITION_ELECTED && down_ns < length_ns && (!is_harm || !down_ns);
+    return failover->outcome == PARTITION_ELECTED && down_ns < length_ns &&
+           (!only_downtime || !down_ns);
 }
 
 /* Returns a predicate such as "had no leader for 8.9 s". `about` precedes the length. */
 static const char *failover_phrase(const struct explain *explain,
-                                   const struct partition_episode *failover, bool is_harm,
+                                   const struct partition_episode *failover, bool only_downtime,
                                    const char *about)
 {
     uint64_t length_ns = failover_length_ns(explain->run, failover);
     uint64_t to_ns = failover->begin_ns + length_ns;
-    if (tells_whole_failover(explain, failover, is_harm))
+    if (tells_whole_failover(explain, failover, only_downtime))
         return str("got a new leader after %s%s", about, str_span(length_ns));
     const struct interval down = {to_ns - downtime_ns(failover, to_ns), to_ns};
     const char *deposed = deposed_leader_clause(explain->run->measures, failover->partition, down);
+    if (leader_was_alone(explain->run->measures, failover->partition, down))
+        return str("had %s for %s%s", LEADER_WITHOUT_FOLLOWERS, about,
+                   str_span(interval_length_ns(down)));
     return str("had no %sleader for %s%s%s",
                IF(*deposed || had_stuck_leader(explain, failover, to_ns), "working "), about,
                str_span(interval_length_ns(down)), deposed);
 }
 
-const char *story_title(const struct explain *explain, const struct story *story)
+/* A part that was taken from a failover may include the time in which the old leader worked. */
+static bool tells_only_downtime(const struct told_partition *told)
 {
-    const struct outage *row = &story->outage;
-    const char *name = partition_name_of(explain, story->partition);
+    return told->part.kind &&
+           (told->part.kind != PART_PARTITION || told->part.time.from_ns > told->outage.from_ns);
+}
+
+const char *story_title(const struct explain *explain, const struct told_partition *told)
+{
+    const struct outage *row = &told->outage;
+    const char *name = partition_name_of(explain, told->index);
     const char *length = str_span(outage_length_ns(row));
+    must(told->has_outage);
     if (row->subject == OUTAGE_OF_PARTITION)
         return str("%s %s", name,
-                   failover_phrase(explain, row->failover, story->is_of_verdict, ""));
+                   failover_phrase(explain, row->failover, tells_only_downtime(told), ""));
     if (row->who.kind == FLOW_CONSUMER)
         return str("group %s received nothing from %s for %s",
                    consumer_group_name(explain, row->who), name, length);
-    if (row->subject != OUTAGE_OF_WRITES)
+    if (row->subject == OUTAGE_OF_CLIENT)
         return str("%s acknowledged no writes for %s", name, length);
     const struct late_writes *late =
-        find_late_writes(explain, story->partition, (struct interval){row->from_ns, row->to_ns});
+        find_late_writes(explain, told->index, (struct interval){row->from_ns, row->to_ns});
     return str("%s was unavailable for writes for %s%s", name, length,
                IF(late, ", except that %s", late_writes_text(explain, late)));
 }
 
-static const char *story_outage_text(const struct explain *explain, const struct story *story)
+/* Says so if a failover ended with a leader that could not reach its followers. */
+static const char *lone_successor_text(const struct explain *explain,
+                                       const struct told_partition *told, struct interval down)
 {
-    const struct outage *row = &story->outage;
+    uint64_t since_ns = leader_alone_since_ns(explain->run->measures, told->index, down);
+    return IF(since_ns > down.from_ns && since_ns + LONG_WAIT_NS < down.to_ns && since_ns != NS_MAX,
+              "From %s, it had %s.", str_at(since_ns), LEADER_WITHOUT_FOLLOWERS);
+}
+
+static const char *story_outage_text(const struct explain *explain,
+                                     const struct told_partition *told)
+{
+    const struct outage *row = &told->outage;
     const struct partition_episode *failover =
         row->subject == OUTAGE_OF_PARTITION ? row->failover : NULL;
     uint64_t down_ns = failover ? downtime_ns(failover, row->to_ns) : outage_length_ns(row);
-    const char *title = story_title(explain, story);
+    const char *title = story_title(explain, told);
     const struct late_writes *deposed = failover ? find_deposed_leader(explain, failover) : NULL;
     const char *late_writes = IF(deposed, "%s.", late_writes_text(explain, deposed));
-    if (failover && tells_whole_failover(explain, failover, story->is_of_verdict))
+    if (failover && tells_whole_failover(explain, failover, tells_only_downtime(told)))
         return SENTENCES(
             str("At %s, %s.", str_at(row->to_ns), title),
             deposed   ? late_writes
             : down_ns ? str("It had no working leader for %s of that time.", str_span(down_ns))
                       : "The old leader kept working until then.");
-    const char *from = str_at(row->to_ns - down_ns);
+    const struct interval down = {row->to_ns - down_ns, row->to_ns};
+    const char *from = str_at(down.from_ns);
     const char *to = row->ending == ENDED_NEVER ? "the end of the run" : str_at(row->to_ns);
     return SENTENCES(strcmp(from, to) == 0 ? str("At %s, %s.", from, title)
                                            : str("From %s to %s, %s.", from, to, title),
-                     late_writes, failover ? no_controller_text(explain, failover) : "");
+                     failover ? lone_successor_text(explain, told, down) : "", late_writes,
+                     failover ? no_controller_text(explain, failover) : "");
+}
+
+/* Returns true if the sentence on the outage dates the part too. */
+static bool outage_is_part(const struct told_partition *told)
+{
+    const struct run_part *part = &told->part;
+    if (!part->kind || !told->has_outage)
+        return told->has_outage;
+    return part->kind == PART_PARTITION || part->kind == PART_WRITES ||
+           (part->kind == PART_WAIT && told->outage.subject == OUTAGE_OF_CLIENT);
+}
+
+/* Dates the part, and then says what took up most of it: one outage, or many short delays. */
+static const char *part_and_outage_text(const struct explain *explain,
+                                        const struct told_partition *told)
+{
+    if (outage_is_part(told))
+        return story_outage_text(explain, told);
+    const struct interval outage = {told->outage.from_ns, told->outage.to_ns},
+                          part = told->part.time;
+    bool is_mostly_outage =
+        2 * interval_overlap_ns(outage, part.from_ns, part.to_ns) > interval_length_ns(part);
+    bool may_queue = told->part.kind == PART_REQUEST ||
+                     harms_have(subject_to_explain(explain->run).harms, HARM_backlog);
+    return SENTENCES(part_text(explain, told->part),
+                     may_queue && !is_mostly_outage ? partition_queue_text(explain, told) : "",
+                     told->has_outage ? story_outage_text(explain, told) : "");
 }
 
 /* Names the longest outage that the story's partition had at another time. */
-static const char *second_outage_text(const struct explain *explain, const struct story *story)
+static const char *second_outage_text(const struct explain *explain,
+                                      const struct told_partition *told)
 {
-    struct story second = {.partition = story->partition};
-    for (struct outage row = {0}; next_outage(explain, &row);)
+    struct told_partition second = {.index = told->index, .has_outage = true};
+    for (struct outage row = {0}; next_outage_of_topics(explain, &row);)
         if ((row.subject == OUTAGE_OF_PARTITION || is_write_stall(explain, &row)) &&
-            row.who.number == story->partition &&
-            (row.from_ns > story->outage.to_ns || row.to_ns < story->outage.from_ns) &&
+            row.who.number == told->index &&
+            (row.from_ns > told->time.to_ns || row.to_ns < told->time.from_ns) &&
             outage_length_ns(&row) > max_u64(outage_length_ns(&second.outage), LONG_WAIT_NS))
             second.outage = row;
-    return IF(second.outage.to_ns, "%s, from %s, %s.",
-              second.outage.from_ns < story->outage.from_ns ? "Earlier" : "Later",
+    /* A long request spans the short waits that made it queue. */
+    return IF(second.outage.to_ns && (told->has_outage || told->part.kind != PART_REQUEST),
+              "%s, from %s, %s.", second.outage.from_ns < told->time.from_ns ? "Earlier" : "Later",
               str_at(second.outage.from_ns), story_title(explain, &second));
 }
 
 /* Counts the other partitions that had an outage of their leader, or else a write stall, and gives
  * the range of each one's longest. */
-static const char *other_partitions_text(const struct explain *explain, const struct story *story,
-                                         bool of_failovers)
+static const char *other_partitions_text(const struct explain *explain,
+                                         const struct told_partition *told, bool of_failovers)
 {
     uint32_t partitions = explain->page.scenario->layout.partition_count, count = 0;
     uint64_t *longest_ns = allocate(partitions, sizeof *longest_ns), least_ns = NS_MAX, most_ns = 0;
     bool unfinished = false;
-    for (struct outage row = {0}; next_outage(explain, &row);) {
+    for (struct outage row = {0}; next_outage_of_topics(explain, &row);) {
         if (of_failovers ? row.subject != OUTAGE_OF_PARTITION : !is_write_stall(explain, &row))
             continue;
         longest_ns[row.who.number] = max_u64(longest_ns[row.who.number], outage_length_ns(&row));
-        unfinished |= row.ending == ENDED_NEVER && row.who.number != story->partition;
+        unfinished |= row.ending == ENDED_NEVER && row.who.number != told->index;
     }
     for (uint32_t i = 0; i < partitions; i++) {
-        if (i == story->partition || !longest_ns[i])
+        if (i == told->index || !longest_ns[i])
             continue;
         count++;
         least_ns = min_u64(least_ns, longest_ns[i]);
@@ -337,28 +266,14 @@ static const char *other_partitions_text(const struct explain *explain, const st
                IF(unfinished, ", and the run ended before every leader was back"));
 }
 
-static const char *longest_waits_text(const struct explain *explain)
+const char *story_summary(const struct explain *explain, const struct told_partition *told)
 {
-    const struct service *service = measures_service(explain->run->measures);
-    uint64_t producer_ns = service->longest[0][FLOW_PARTITION].ns;
-    uint64_t consumer_ns = service->longest[0][FLOW_CONSUMER].ns;
-    const char *consumer = "a consumer";
-    for (const struct service_wait *wait = service->waits;
-         wait < service->waits + service->wait_count; wait++)
-        if (wait->flow.kind == FLOW_CONSUMER && wait_length_ns(wait) == consumer_ns)
-            consumer = str("group %s", consumer_group_name(explain, wait->flow));
-    const char *waits = JOIN(" and ", IF(producer_ns, "%s for a producer", str_span(producer_ns)),
-                             IF(consumer_ns, "%s for %s", str_span(consumer_ns), consumer));
     uint64_t given_up = explain->watch->brokers.deliveries.given_up_count;
-    return SENTENCES(IF(*waits, "The longest wait was %s.", waits),
+    return SENTENCES(part_and_outage_text(explain, told), second_outage_text(explain, told),
+                     is_brief(explain) ? "" : other_partitions_text(explain, told, true),
+                     other_partitions_text(explain, told, false),
+                     longest_wait_text(explain, told->part),
                      IF(given_up, "Producers gave up on %s.", str_counted(given_up, "record")));
-}
-
-const char *story_summary(const struct explain *explain, const struct story *story)
-{
-    return SENTENCES(story_outage_text(explain, story), second_outage_text(explain, story),
-                     other_partitions_text(explain, story, true),
-                     other_partitions_text(explain, story, false), longest_waits_text(explain));
 }
 
 static const char *section_title(const struct explain *explain,
@@ -391,8 +306,9 @@ struct outage_sections describe_partition_outages(const struct explain *explain,
     for (uint32_t i = 0; i < all.described; i++) {
         const struct partition_outage *outage = &all.outages[i];
         all.titles[i] = section_title(explain, outage);
-        all.lines[i] = partition_timeline(
-            explain, outage->partition, (struct interval){outage->from_ns, outage->to_ns}, labels);
+        const struct told_partition told = {.index = outage->partition,
+                                            .time = {outage->from_ns, outage->to_ns}};
+        all.lines[i] = partition_timeline(explain, &told, labels);
     }
     return all;
 }

@@ -3,8 +3,7 @@
 #ifndef SIM_EXPLAIN_PARTITIONS_H
 #define SIM_EXPLAIN_PARTITIONS_H
 
-#include "sim/explain/words.h"
-#include "sim/observe/measure/outage.h"
+#include "sim/explain/story.h"
 #include "sim/observe/measure/partition_log.h"
 #include "sim/observe/measure/partition_outage.h"
 
@@ -12,24 +11,10 @@
  * "event". */
 enum row_labels { LABEL_WITH_TIME, LABEL_WITH_KIND };
 
-/* The one outage that an explanation tells as a timeline. */
-struct story {
-    bool found;
-    bool is_of_verdict; /* the run's most serious harm names this partition or its consumer */
-    uint32_t partition;
-    struct outage outage;
-};
-/* Returns the outage that the verdict names, or else the longest failover or wait. */
-struct story partition_story(const struct explain *explain);
-/* Returns a clause such as "orders/3 had no leader for 7.96 s". */
-const char *story_title(const struct explain *explain, const struct story *story);
-/* Dates the outage, and sums up the other partitions and the clients' waits. */
-const char *story_summary(const struct explain *explain, const struct story *story);
-/* Names the faults in the story's timeline. */
-const char *story_faults_text(const struct explain *explain, const struct story *story);
-/* Says how long the producer waited for a leader that had been replaced, if it did. */
-const char *story_old_leader_text(const struct explain *explain, const struct story *story);
-struct lines story_timeline(const struct explain *explain, const struct story *story);
+/* Returns a clause such as "orders/3 had no leader for 7.96 s". `told` must have an outage. */
+const char *story_title(const struct explain *explain, const struct told_partition *told);
+/* Dates the part and its outage, and sums up the other partitions and the clients' waits. */
+const char *story_summary(const struct explain *explain, const struct told_partition *told);
 /* Says how often a healthy partition leader was replaced or re-elected, if any was. */
 const char *spurious_elections_summary(const struct explain *explain);
 /* Names the brokers that exited because they could not register, if any did. */
@@ -76,8 +61,6 @@ uint32_t slow_replica(const struct explain *explain);
 struct lines slow_replica_lines(const struct explain *explain);
 /* Says how many acknowledged records were lost, and why. Returns "" if none were. */
 const char *records_lost_summary(const struct explain *explain);
-/* Returns the takeover that lost the most records, or NULL. */
-const struct records_lost *largest_loss_of_records(const struct explain *explain);
 uint64_t count_lost_records(const struct explain *explain);
 /* Lists the losses of acknowledged records, with their reasons (records_lost.c). */
 struct lines lost_records_lines(const struct explain *explain);

@@ -1,4 +1,4 @@
-/* Explains how acknowledged records were lost when a partition's leader changed. */
+/* Explains how acknowledged records were destroyed. harms.c covers those that are only offline. */
 
 #include "sim/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
@@ -69,30 +69,6 @@ static const char *disk_wipe_cause_text(const struct explain *explain,
                all ? "it was the only replica" : "no other in-sync replica was left");
 }
 
-/* Returns true if the partition's last leader is down for good and no broker took over. Its records
- * then count as lost, even though they may still be on its disk. */
-static bool is_last_leader_gone_for_good(const struct explain *explain,
-                                         const struct records_lost *lost)
-{
-    return lost->from == lost->to && lost->at_ns == explain->run->simulated_ns &&
-           is_permanently_down(explain, lost->to);
-}
-
-/* Says that the lost Kafka records were stored only on brokers that never come back. */
-static const char *replicas_gone_for_good_text(const struct explain *explain,
-                                               const struct records_lost *lost)
-{
-    const struct raft_set replicas = all_replicas(explain, lost);
-    struct raft_set gone = {{0}};
-    for (uint32_t id = raft_set_next(&replicas, 0); id; id = raft_set_next(&replicas, id))
-        if (is_permanently_down(explain, id))
-            raft_set_add(&gone, id);
-    bool all = raft_set_count(&gone) == raft_set_count(&replicas);
-    return str("The records were stored only on %s, which never come%s back%s.",
-               names_text(explain, &gone), raft_set_count(&gone) == 1 ? "s" : "",
-               all ? ", so the partition has no replica left" : "");
-}
-
 /* Returns true if the broker that lacks the records was neither in the ISR nor in the ELR when it
  * was last elected. */
 static bool was_elected_out_of_sync(const struct explain *explain, const struct records_lost *lost)
@@ -109,8 +85,8 @@ static bool was_elected_out_of_sync(const struct explain *explain, const struct 
              metadata_bit(&explain->page.scenario->layout, lost->partition, lost->to));
 }
 
-/* Returns the recorded reason for a loss: a wiped disk, replicas that never return, a lost page
- * cache, an unclean election, or else the acks=1 of the lost records. Returns "" without one. */
+/* Returns the recorded reason for a loss: a wiped disk, a lost page cache, an unclean election, or
+ * else the acks=1 of the lost records. Returns "" without one. */
 static const char *loss_reason_text(const struct explain *explain, const struct records_lost *lost)
 {
     const struct cache_lost *cache = find_cache_loss(explain, lost);
@@ -118,8 +94,6 @@ static const char *loss_reason_text(const struct explain *explain, const struct 
     const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
     if (wipe && !has_rejoined_isr_since(explain, lost, wipe->began_ns))
         return disk_wipe_cause_text(explain, lost, wipe);
-    if (is_last_leader_gone_for_good(explain, lost))
-        return replicas_gone_for_good_text(explain, lost);
     const char *reasons = SENTENCES(
         IF(cache,
            "%s lost records from its page cache when it lost power at %s. Kafka acknowledges a "
@@ -132,7 +106,7 @@ static const char *loss_reason_text(const struct explain *explain, const struct 
                : "With acks=1, a leader acknowledges a record before any follower has it.";
 }
 
-const struct records_lost *largest_loss_of_records(const struct explain *explain)
+static const struct records_lost *largest_loss_of_records(const struct explain *explain)
 {
     const struct records_lost *losses, *largest = NULL;
     size_t count = measures_records_lost(explain->run->measures, &losses);
@@ -180,10 +154,8 @@ struct lines lost_records_lines(const struct explain *explain)
             continue;
         }
         const char *words = str(
-            "%s acknowledged record%s missing%s%s.", str_count(lost->count),
-            lost->count == 1 ? " is" : "s are",
-            IF(!is_last_leader_gone_for_good(explain, lost), " from the log of %s",
-               name_of(explain, lost->to)),
+            "%s acknowledged record%s missing from the log of %s%s.", str_count(lost->count),
+            lost->count == 1 ? " is" : "s are", name_of(explain, lost->to),
             IF(lost->from != lost->to, ", which took over from %s", name_of(explain, lost->from)));
         lines_add(&lines, partition_name_of(explain, lost->partition),
                   SENTENCES(words, loss_reason_text(explain, lost)));

@@ -10,76 +10,15 @@
 #include "sim/explain/end_state.h"
 #include "sim/explain/explain.h"
 #include "sim/explain/harms.h"
+#include "sim/explain/part_words.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/snapshots.h"
+#include "sim/explain/subject.h"
 #include "sim/explain/summary.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/run.h"
 #include "sim/show/run_judgement.h"
-
-uint32_t worst_outage_index(const struct explain *explain)
-{
-    const struct run *run = explain->run;
-    const struct episode *episodes = explain->page.episodes;
-    uint32_t last = explain->page.episode_count - 1;
-    /* A run that was cut off got no extra time, so its last outage may be a brief one. */
-    bool stays_leaderless =
-        harms_have(run->account.harms, HARM_no_leader) && run_extra_time_ns(run);
-    if (last == 0 || (stays_leaderless && current_quorum_loss(explain)))
-        return last;
-    bool with_start = harms_have(run->account.harms, HARM_long_outage) &&
-                      !run->account.signs[HARM_long_outage].subject;
-    uint32_t best = with_start ? 0 : 1;
-    for (uint32_t i = 1; i <= last; i++)
-        if (outage_duration_ns(run, &episodes[i]) > outage_duration_ns(run, &episodes[best]))
-            best = i;
-    return best;
-}
-
-static uint64_t without_ns(const struct explain *explain)
-{
-    uint64_t sum_ns = 0;
-    for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        sum_ns += outage_duration_ns(explain->run, &explain->page.episodes[i]);
-    return sum_ns;
-}
-
-bool has_controller(const struct run *run)
-{
-    return measures_of_topics(run->measures) && run->scenario->elector->controller;
-}
-
-/* How long clients were harmed by the loss of Raft leaders. That of a controller harms none by
- * itself: partitions keep their leaders. */
-static uint64_t raft_harm_ns(const struct explain *explain)
-{
-    return has_controller(explain->run) ? 0 : without_ns(explain);
-}
-
-bool partitions_are_worst(const struct explain *explain)
-{
-    enum harm_id gravest = harms_first_in_table(explain->run->account.harms);
-    const struct story story = partition_story(explain);
-    if (gravest == HARM_partitions_down)
-        return true;
-    return gravest != HARM_safety && gravest != HARM_no_leader &&
-           explain->page.episodes[0].outcome != OUTCOME_OPEN &&
-           (count_lost_records(explain) || story.is_of_verdict ||
-            (story.found && outage_length_ns(&story.outage) > raft_harm_ns(explain)));
-}
-
-bool catch_up_is_worst(const struct explain *explain)
-{
-    const struct run *run = explain->run;
-    const struct catch_up *one = worst_failing_catch_up(run);
-    for (uint32_t i = 0; one && i < explain->page.episode_count; i++)
-        if (explain->page.episodes[i].outcome == OUTCOME_OPEN ||
-            snapshot_beside_late_heartbeat(explain, i))
-            return false;
-    return one && !run->cluster->stream->judge.broken && !partitions_are_worst(explain) &&
-           one->end_ns - one->begin_ns > without_ns(explain);
-}
 
 static const char *leader_noun(const struct explain *explain)
 {
@@ -98,22 +37,22 @@ static struct headline harmless_headline(const struct explain *explain)
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
     const struct service_wait *wait = longest_unexplained_wait(run);
-    const struct story story = partition_story(explain);
+    const struct told_partition partition = longest_partition_outage(explain);
     if (open && !count)
         return (struct headline){GAUGE_NOTHING, str("the run ended before there was a working %s",
                                                     leader_noun(explain))};
-    if (wait && wait_length_ns(wait) > without_ns(explain) &&
+    if (wait && wait_length_ns(wait) > leaderless_total_ns(explain) &&
         !has_partition_outage_over(explain, wait_length_ns(wait)))
         return (struct headline){GAUGE_WAIT, long_wait_text(run, wait)};
-    if (catch_up_is_worst(explain))
+    if (story_of(explain).kind == STORY_OF_CATCH_UP)
         return (struct headline){GAUGE_CATCH_UP,
                                  catch_up_text(run->cluster, worst_failing_catch_up(run))};
-    if (story.found && has_partition_outage_over(explain, raft_harm_ns(explain)))
-        return (struct headline){GAUGE_WAIT, story_title(explain, &story)};
+    if (partition.found && has_partition_outage_over(explain, raft_harm_ns(explain)))
+        return (struct headline){GAUGE_WAIT, story_title(explain, &partition)};
     if (count)
         return (struct headline){GAUGE_LEADERLESS,
                                  str("%s%s without a %s%s", IF(open, "at least "),
-                                     str_span(without_ns(explain)), leader_noun(explain),
+                                     str_span(leaderless_total_ns(explain)), leader_noun(explain),
                                      IF(count > 1, " in total"))};
     if (slow_replica(explain))
         return (struct headline){
@@ -159,9 +98,10 @@ const char *headline_text(const struct explain *explain)
         return failed;
     if (run->account.excused)
         return account_harm_text(run, harms_first_in_table(run->account.excused));
-    const struct story story = partition_story(explain);
-    return story.found && partitions_are_worst(explain) ? story_title(explain, &story)
-                                                        : harmless_headline(explain).words;
+    const struct told_partition partition = longest_partition_outage(explain);
+    return partition.found && story_of(explain).kind == STORY_OF_PARTITION
+               ? story_title(explain, &partition)
+               : harmless_headline(explain).words;
 }
 
 /* ---- where the time went ---- */
@@ -421,55 +361,90 @@ static const char *startup_summary(const struct explain *explain)
     return SENTENCES(start, connections_summary(explain, 0), failures_text(explain, 0));
 }
 
-/* Says how often the leader was lost, and describes the worst outage. */
-static const char *leader_losses_summary(const struct explain *explain)
+/* Says how often the leader was lost, and describes outage number `at`. */
+static const char *leader_losses_summary(const struct explain *explain, uint32_t at)
 {
     const struct run *run = explain->run;
-    uint32_t at = worst_outage_index(explain), count = explain->page.episode_count - 1;
+    uint32_t count = explain->page.episode_count - 1;
     const struct episode *worst = &explain->page.episodes[at];
+    const struct episode *longest = &explain->page.episodes[longest_election(explain)];
     bool handed_over = worst->cause == CAUSE_TRANSFER && worst->outcome == OUTCOME_ELECTED &&
                        worst->leader != worst->lost;
     const char *startup = str_span(outage_duration_ns(run, &explain->page.episodes[0]));
     const char *total =
         str("%s%s", IF(explain->page.episodes[count].outcome == OUTCOME_OPEN, "at least "),
-            str_span(without_ns(explain)));
+            str_span(leaderless_total_ns(explain)));
     const char *details = episode_text(explain, at);
     if (at == 0)
-        return SENTENCES(
-            str("The election at startup took %s, which was the longest outage.", startup), details,
-            str("The cluster later lost its %s %s, for %s%s.", leader_noun(explain),
-                str_times(count), IF(count > 1, "a total of "), total));
+        return SENTENCES(str("The election at startup took %s%s.", startup,
+                             IF(outage_duration_ns(run, worst) >= outage_duration_ns(run, longest),
+                                ", which was the longest outage")),
+                         details,
+                         str("The cluster later lost its %s %s, for %s%s.", leader_noun(explain),
+                             str_times(count), IF(count > 1, "a total of "), total));
     if (count == 1)
         return SENTENCES(str("The %s %s once: %s", leader_noun(explain),
                              handed_over ? "changed" : "was lost", loss_and_end_text(explain, at)),
                          details);
-    return SENTENCES(
-        str("The cluster lost its %s %s, for a total of %s in a run of %s.", leader_noun(explain),
-            str_times(count), total, str_span(run->simulated_ns)),
-        IF(!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage),
-           "In addition, the election at startup took %s.", startup),
-        most_frequent_cause_text(explain),
-        str("The %s outage began %s", worst->outcome == OUTCOME_OPEN ? "last" : "longest",
-            loss_and_end_text(explain, at)),
-        details);
+    return SENTENCES(str("The cluster lost its %s %s, for a total of %s in a run of %s.",
+                         leader_noun(explain), str_times(count), total,
+                         str_span(run->simulated_ns)),
+                     IF(!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage),
+                        "In addition, the election at startup took %s.", startup),
+                     most_frequent_cause_text(explain),
+                     str("The %s outage began %s",
+                         worst->outcome == OUTCOME_OPEN ? "last"
+                         : worst == longest             ? "longest"
+                                                        : "deciding",
+                         loss_and_end_text(explain, at)),
+                     details,
+                     IF(longest != worst, "The longest outage, from %s, took %s.",
+                        str_at(longest->begin_ns), str_span(outage_duration_ns(run, longest))));
 }
 
-static bool is_verdict_about_raft(const struct run *run)
+/* Without -v, the Raft leader's outages are left out unless they are part of the story. A
+ * partition's timeline has those that matter to it. */
+static const char *leaders_summary(const struct explain *explain, const struct story *story)
 {
-    enum harm_id harm = account_most_serious(&run->account);
-    return harm == HARM_term_churn ||
-           (harm == HARM_long_outage && !run->account.signs[harm].subject);
+    bool is_told = story->kind == STORY_OF_CLIENT
+                       ? leaderless_ns_during(explain->run, story->time) > 0
+                       : story->kind != STORY_OF_PARTITION;
+    if (is_brief(explain) && !is_told &&
+        (explain->page.episode_count > 1 || story->kind == STORY_OF_PARTITION) &&
+        explain->page.episodes[0].outcome != OUTCOME_OPEN)
+        return "";
+    return explain->page.episode_count > 1 ? leader_losses_summary(explain, story->election)
+                                           : startup_summary(explain);
 }
 
-/* Sums up the Raft outages of a run whose story is about a partition. */
-static const char *leader_losses_total(const struct explain *explain)
+/* The outages of the Raft leader and of a partition, with the story first. */
+static const char *outages_summary(const struct explain *explain, const struct story *story)
 {
-    uint32_t count = explain->page.episode_count - 1;
-    return IF(count, "The cluster lost its %s %s, for %s%s%s.",
-              has_controller(explain->run) ? "controller" : "Raft leader", str_times(count),
-              IF(count > 1, "a total of "),
-              IF(explain->page.episodes[count].outcome == OUTCOME_OPEN, "at least "),
-              str_span(without_ns(explain)));
+    bool has_partition =
+        story->partition.found && explain->page.episodes[0].outcome != OUTCOME_OPEN;
+    struct strs sentences = {0};
+    if (story->kind == STORY_OF_PARTITION) {
+        strs_add(&sentences, story_summary(explain, &story->partition));
+        strs_add(&sentences, leaders_summary(explain, story));
+        return strs_join(sentences, " ");
+    }
+    strs_add(&sentences, part_text(explain, story->part));
+    strs_add(&sentences, leaders_summary(explain, story));
+    if (story->kind == STORY_OF_CLIENT)
+        strs_add(&sentences, requests_despite_leader_text(explain, story->part));
+    if (has_partition)
+        strs_add(&sentences, story_summary(explain, &story->partition));
+    return strs_join(sentences, " ");
+}
+
+/* Without -v, a wait beside the story's part is told only if it is a harm or overlaps that part. */
+static bool is_further_wait_told(const struct explain *explain, const struct story *story,
+                                 const struct service_wait *wait)
+{
+    if (interval_overlap_ns(story->time, wait->from_ns, wait->to_ns))
+        return story->kind != STORY_OF_CLIENT || story->part.kind == PART_FAILURES;
+    return !is_brief(explain) || !story->part.kind ||
+           harms_have(explain->run->account.harms, HARM_client_outage);
 }
 
 const char *summary_text(const struct explain *explain)
@@ -478,26 +453,26 @@ const char *summary_text(const struct explain *explain)
     if (run->cluster->stream->judge.broken)
         return broken_text(explain);
     struct strs sentences = {0};
-    const struct story story = partition_story(explain);
-    bool has_timeline = story.found && partitions_are_worst(explain);
-    strs_add(&sentences, consumers_summary(explain, has_timeline));
-    strs_add(&sentences, worst_harm_summary(explain));
+    const struct story story = story_of(explain);
     const struct service_wait *wait = longest_unexplained_wait(run);
-    if (wait)
-        strs_add(&sentences, long_wait_summary(wait));
+    enum harm_id harm = account_most_serious(&run->account);
+    bool is_about_harm = harm != HARM_COUNT && harms_have(subject_to_explain(run).harms, harm);
+    if (is_about_harm)
+        strs_add(&sentences, worst_harm_summary(explain));
     if (find_failed_latency_check(run) != UINT32_MAX)
         strs_add(&sentences, latency_text(explain, find_failed_latency_check(run)));
     strs_add(&sentences,
              IF(run->liveness_absent, "Liveness was violated: %s.", run_liveness_reason(run)));
     strs_add(&sentences, records_lost_summary(explain));
-    if (story.found && explain->page.episodes[0].outcome != OUTCOME_OPEN)
-        strs_add(&sentences, story_summary(explain, &story));
-    if (is_brief(explain) && has_timeline && !is_verdict_about_raft(run))
-        strs_add(&sentences, leader_losses_total(explain));
-    else if (explain->page.episode_count > 1)
-        strs_add(&sentences, leader_losses_summary(explain));
-    else
-        strs_add(&sentences, startup_summary(explain));
+    strs_add(&sentences, outages_summary(explain, &story));
+    if (!is_about_harm)
+        strs_add(&sentences, worst_harm_summary(explain));
+    if (wait && is_further_wait_told(explain, &story, wait))
+        strs_add(
+            &sentences,
+            part_text(explain, flow_part(measures_service(run->measures), PART_WAIT, wait->flow,
+                                         (struct interval){wait->from_ns, wait->to_ns})));
+    strs_add(&sentences, consumers_summary(explain, story.kind == STORY_OF_PARTITION));
     strs_add(&sentences,
              IF(!run->liveness_absent && !run->liveness_holds,
                 "Liveness was not checked at the end, because %s.", run_liveness_reason(run)));
@@ -506,6 +481,26 @@ const char *summary_text(const struct explain *explain)
     strs_add(&sentences, catch_up_summary(explain));
     strs_add(&sentences, lesser_harms_summary(explain));
     return strs_join(sentences, " ");
+}
+
+const char *other_subject_text(const struct explain *explain)
+{
+    const struct subject told = subject_to_explain(explain->run);
+    const struct subject decided = run_judgement(explain->run).subject;
+    if (told.kind == SUBJECT_OBJECTIVE)
+        return IF(told.check != decided.check,
+                  "This explanation is about %s, which was beyond its limit in this run.",
+                  str_escaped(told.measure));
+    bool is_loss = harms_have(told.harms, HARM_data_lost);
+    if (!decided.kind || decided.harms & told.harms || (!is_loss && told.kind != SUBJECT_RULE) ||
+        (decided.check &&
+         metric_list_contains(JOIN(" ", harm_at(harms_first_in_table(told.harms))->metric,
+                                   harm_at(harms_first_in_table(told.harms))->counts_in),
+                              decided.check->metric)))
+        return "";
+    return str(
+        "This explanation is about the %s, which matters more than what decided the verdict.",
+        is_loss ? "lost data" : "broken rule");
 }
 
 bool run_has_started(const struct run *run)
@@ -534,8 +529,8 @@ static const char *failed_start_text(const struct explain *explain)
     const char *absent =
         SENTENCES(unfinished_starts_text(explain), exited_brokers_summary(explain));
     if (explain->page.episodes[0].outcome != OUTCOME_OPEN) {
-        const struct story story = partition_story(explain);
-        return *absent || !story.found ? absent : story_summary(explain, &story);
+        const struct told_partition partition = longest_partition_outage(explain);
+        return *absent || !partition.found ? absent : story_summary(explain, &partition);
     }
     /* Absent nodes explain a missing quorum, but elections may have failed for another reason. */
     if (*absent)

@@ -51,14 +51,16 @@ static void include_earlier_losses_of_replicas(struct timeline *timeline)
 }
 
 /* Returns a timeline without events, whose period holds the outage and what belongs to it. */
-static struct timeline timeline_around(const struct explain *explain, uint32_t partition,
-                                       struct interval outage)
+static struct timeline timeline_around(const struct explain *explain,
+                                       const struct told_partition *told)
 {
+    uint32_t partition = told->index;
     const struct metadata_layout *layout = &explain->page.scenario->layout;
     struct timeline timeline = {.explain = explain,
                                 .partition = partition,
-                                .period = outage,
-                                .outage_end_ns = outage.to_ns};
+                                .client = told->part.client,
+                                .period = told->time,
+                                .outage_end_ns = told->time.to_ns};
     for (uint32_t position = 0; position < layout->stride; position++)
         if (metadata_replica(layout, partition, position))
             raft_set_add(&timeline.replicas, metadata_replica(layout, partition, position));
@@ -68,37 +70,45 @@ static struct timeline timeline_around(const struct explain *explain, uint32_t p
     return timeline;
 }
 
-const char *partition_faults_text(const struct explain *explain, uint32_t partition,
-                                  struct interval outage)
+const char *partition_faults_text(const struct explain *explain, const struct told_partition *told)
 {
-    const struct timeline timeline = timeline_around(explain, partition, outage);
+    const struct timeline timeline = timeline_around(explain, told);
     return timeline_faults_text(&timeline);
 }
 
-const char *partition_old_leader_text(const struct explain *explain, uint32_t partition,
-                                      struct interval outage)
+const char *partition_old_leader_text(const struct explain *explain,
+                                      const struct told_partition *told)
 {
-    struct timeline timeline = timeline_around(explain, partition, outage);
+    struct timeline timeline = timeline_around(explain, told);
     timeline_add_stuck_records(&timeline);
     return IF(timeline.old_leader_wait.words, "%s.", timeline.old_leader_wait.words);
 }
 
-struct lines partition_timeline(const struct explain *explain, uint32_t partition,
-                                struct interval outage, enum row_labels labels)
+const char *partition_queue_text(const struct explain *explain, const struct told_partition *told)
 {
-    struct timeline timeline = timeline_around(explain, partition, outage);
+    const struct timeline timeline = {
+        .explain = explain, .partition = told->index, .period = told->part.time};
+    return timeline_queue_text(&timeline);
+}
+
+struct lines partition_timeline(const struct explain *explain, const struct told_partition *told,
+                                enum row_labels labels)
+{
+    struct timeline timeline = timeline_around(explain, told);
     timeline.labels = labels;
     timeline_add_faults(&timeline);
     timeline_add_controller_outages(&timeline);
     timeline_add_broker_events(&timeline);
     timeline_add_failed_decisions(&timeline);
     timeline_add_partition_changes(&timeline);
+    timeline_add_lingering_leaders(&timeline);
     timeline_add_late_writes(&timeline);
     timeline_add_lost_records(&timeline);
     timeline_add_ends_of_waits(&timeline);
     timeline_add_stuck_records(&timeline);
     timeline_add_waits_for_old_controller(&timeline);
     timeline_add_coordinator_waits(&timeline);
+    timeline_add_slow_fetches(&timeline);
     timeline_prepend_first_state(&timeline);
     return timeline_rows(&timeline);
 }

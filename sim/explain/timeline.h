@@ -6,16 +6,17 @@
 #include "sim/base/interval.h"
 #include "sim/explain/partitions.h"
 
-/* Lists what happened to the partition during an outage, and what had weakened it before. */
-struct lines partition_timeline(const struct explain *explain, uint32_t partition,
-                                struct interval outage, enum row_labels labels);
+/* Lists what happened to the partition in the told time, and what had weakened it before. */
+struct lines partition_timeline(const struct explain *explain, const struct told_partition *told,
+                                enum row_labels labels);
 /* Returns a sentence that names the faults in that timeline, or "" if it has none. */
-const char *partition_faults_text(const struct explain *explain, uint32_t partition,
-                                  struct interval outage);
+const char *partition_faults_text(const struct explain *explain, const struct told_partition *told);
 /* Returns that timeline's sentence on the longest wait for a leader that had been replaced, or "".
  */
-const char *partition_old_leader_text(const struct explain *explain, uint32_t partition,
-                                      struct interval outage);
+const char *partition_old_leader_text(const struct explain *explain,
+                                      const struct told_partition *told);
+/* If the partition's records waited at one place for most of the told part, says where. */
+const char *partition_queue_text(const struct explain *explain, const struct told_partition *told);
 /* Returns a clause such as "b1 still acted as the leader, and acknowledged 8 writes until 9.000 s".
  */
 const char *late_writes_text(const struct explain *explain, const struct late_writes *late);

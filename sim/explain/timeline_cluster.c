@@ -3,7 +3,6 @@
 
 #include "sim/explain/blame.h"
 #include "sim/explain/connections.h"
-#include "sim/explain/summary.h"
 #include "sim/explain/timeline_parts.h"
 #include "sim/show/ending.h"
 
@@ -23,11 +22,12 @@ static const char *fault_start_text(const struct explain *explain, const struct 
                                     bool lasts)
 {
     if (action_does(fault->action, EFFECT(KILLS) | EFFECT(SHUTS_DOWN))) {
-        const char *verb = ending_words(how_fault_ends_process(fault))->past;
+        const struct ending_words *words = ending_words(how_fault_ends_process(fault));
+        const char *verb = words->past;
         if (action_does(fault->action, EFFECT(SHUTS_DOWN)))
             verb = "got SIGTERM";
-        else if (raft_set_count(&fault->hit) > 1 && strncmp(verb, "was ", 4) == 0)
-            verb = str("were %s", verb + 4);
+        else if (raft_set_count(&fault->hit) > 1 && words->plural)
+            verb = words->plural;
         return str("%s %s%s", names_text(explain, &fault->hit), verb,
                    scenario_line_text(explain, fault));
     }

@@ -125,6 +125,29 @@ void timeline_add_partition_changes(struct timeline *timeline)
     }
 }
 
+void timeline_add_lingering_leaders(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    if (!timeline->client || !explain->page.scenario->clients[timeline->client - 1].group)
+        return;
+    for (const struct isr_change *change = timeline_state_at(timeline, timeline->period.to_ns),
+                                 *before;
+         change && timeline_covers(timeline, change->at_ns) &&
+         (before = timeline_previous_state(timeline, change));
+         change = before) {
+        const struct raft_set left =
+            replicas_of(explain, timeline->partition, before->leading & (uint16_t)~change->leading);
+        const struct isr_change *earlier =
+            timeline_state_at(timeline, change->at_ns - min_u64(change->at_ns, LONG_WAIT_NS));
+        for (uint32_t id = 0; (id = raft_set_next(&left, id));)
+            if (earlier && earlier->agreed != id && before->agreed != id &&
+                !node_was_down(&explain->watch->brokers, id, change->at_ns))
+                timeline_add(
+                    timeline, change->at_ns,
+                    str("%s learned that it was no longer the leader", name_of(explain, id)));
+    }
+}
+
 void timeline_prepend_first_state(struct timeline *timeline)
 {
     uint64_t from_ns = timeline->period.from_ns, first_ns = timeline->period.to_ns;

@@ -21,6 +21,7 @@ struct timeline_event {
 struct timeline {
     const struct explain *explain;
     uint32_t partition;
+    uint32_t client;          /* whose wait is told, or 0 */
     struct raft_set replicas; /* at any time of the run */
     struct interval period;
     uint64_t outage_end_ns;
@@ -85,6 +86,9 @@ void timeline_add_broker_events(struct timeline *timeline);
 /* ---- timeline_partition.c ---- */
 
 void timeline_add_partition_changes(struct timeline *timeline);
+/* If a consumer's wait is told, adds when a replaced leader stepped down, if that took long. Until
+ * then, that broker answers fetches as the leader. */
+void timeline_add_lingering_leaders(struct timeline *timeline);
 /* Puts the state before the period in front of the first event at which it held. */
 void timeline_prepend_first_state(struct timeline *timeline);
 /* Adds the decisions that an elector could not carry out. An election without a candidate shows as
@@ -100,6 +104,10 @@ void timeline_include_late_writes(struct timeline *timeline);
 
 /* A producer's retries split one wait into many, which are joined here. */
 void timeline_add_stuck_records(struct timeline *timeline);
+/* See partition_queue_text. */
+const char *timeline_queue_text(const struct timeline *timeline);
+/* If a consumer's wait is told, adds its fetches from the partition's leaders that were slow. */
+void timeline_add_slow_fetches(struct timeline *timeline);
 void timeline_add_waits_for_old_controller(struct timeline *timeline);
 void timeline_add_coordinator_waits(struct timeline *timeline);
 /* Adds the successes that ended the producer's waits, and a consumer's if it ends the period. */

@@ -174,6 +174,71 @@ void timeline_add_stuck_records(struct timeline *timeline)
     add_stuck_record(timeline, &joined);
 }
 
+static uint64_t delivery_ns_in_period(const struct timeline *timeline, const struct delivery *one)
+{
+    return one->partition == timeline->partition
+               ? interval_overlap_ns(timeline->period, one->from_ns, one->to_ns)
+               : 0;
+}
+
+const char *timeline_queue_text(const struct timeline *timeline)
+{
+    const struct deliveries *all = &timeline->explain->watch->brokers.deliveries;
+    const struct delivery *end = all->items + all->count, *place = NULL;
+    uint64_t lead_ns = 0, total_ns = 0;
+    /* Boyer and Moore's majority vote, weighted by time */
+    for (const struct delivery *one = all->items; one < end; one++) {
+        uint64_t ns = delivery_ns_in_period(timeline, one);
+        if (place && is_same_delivery_stage(place, one)) {
+            lead_ns += ns;
+        } else if (ns > lead_ns) {
+            place = one;
+            lead_ns = ns - lead_ns;
+        } else {
+            lead_ns -= ns;
+        }
+    }
+    for (const struct delivery *one = all->items; place && one < end; one++)
+        total_ns += is_same_delivery_stage(place, one) ? delivery_ns_in_period(timeline, one) : 0;
+    const char *where = 2 * total_ns > interval_length_ns(timeline->period)
+                            ? stuck_record_text(timeline, place)
+                            : "";
+    return IF(*where, "Records queued up: for %s of that time, %s.", str_span(total_ns), where);
+}
+
+/* Returns true if the metadata named the broker as the leader at any time of the period. */
+static bool led_in_period(const struct timeline *timeline, uint32_t broker)
+{
+    for (const struct isr_change *change = timeline_state_at(timeline, timeline->period.to_ns);
+         change; change = change->at_ns >= timeline->period.from_ns
+                              ? timeline_previous_state(timeline, change)
+                              : NULL)
+        if (change->agreed == broker)
+            return true;
+    return false;
+}
+
+void timeline_add_slow_fetches(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct slow_requests *all = &explain->watch->requests;
+    for (const struct slow_request *one = all->items; one < all->items + all->count; one++) {
+        const struct client_plan *plan = &explain->page.scenario->clients[one->client - 1];
+        if (one->client != timeline->client ||
+            plan->topic != explain->page.scenario->layout.topic_of[timeline->partition] ||
+            !overlaps_period(timeline->period, one->time.from_ns, one->time.to_ns) ||
+            !led_in_period(timeline, one->node))
+            continue;
+        timeline_add(timeline, one->time.from_ns,
+                     str("For %s, group %s waited for a reply from %s%s",
+                         str_span(interval_length_ns(one->time)), plan->group,
+                         name_of(explain, one->node),
+                         IF(one->end == REQUEST_TIMED_OUT, " (%s is %s)",
+                            setting_name(explain, "request.timeout.ms", "its timeout"),
+                            str_duration(plan->timeout_ns))));
+    }
+}
+
 void timeline_add_waits_for_old_controller(struct timeline *timeline)
 {
     const struct explain *explain = timeline->explain;
@@ -239,7 +304,7 @@ void timeline_add_ends_of_waits(struct timeline *timeline)
         const char *length = str_span(wait_length_ns(wait));
         if (wait->flow.kind == FLOW_PARTITION)
             timeline_add(timeline, wait->to_ns, acknowledgement_text(timeline, wait));
-        else if (wait->to_ns == timeline->period.to_ns)
+        else if (wait->to_ns == timeline->period.to_ns || wait->to_ns == timeline->outage_end_ns)
             timeline_add(timeline, wait->to_ns,
                          str("Group %s received records, after a wait of %s",
                              consumer_group_name(explain, wait->flow), length));

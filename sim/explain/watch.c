@@ -23,6 +23,7 @@ void watch_free(struct watch *watch)
     brokers_seen_close(&watch->brokers);
     waits_close(&watch->waits);
     standstill_close(&watch->standstill);
+    slow_requests_close(&watch->requests);
     free(watch->flights.items);
     free(watch);
 }
@@ -568,6 +569,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     brokers_seen_open(&watch->brokers, cluster);
     waits_open(&watch->waits, cluster);
     standstill_open(&watch->standstill, watch->run, cluster);
+    slow_requests_open(&watch->requests, cluster);
     cluster_subscribe(cluster, record_all_kinds,
                       (struct subscription){.observe = observe, .state = watch});
     if (watch->more)

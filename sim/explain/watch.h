@@ -6,6 +6,7 @@
 #include "sim/explain/brokers.h"
 #include "sim/explain/explain.h"
 #include "sim/explain/flights.h"
+#include "sim/explain/slow_requests.h"
 #include "sim/explain/standstill.h"
 #include "sim/explain/waits.h"
 #include "sim/observe/judge/health.h"
@@ -237,6 +238,7 @@ struct watch {
     struct evidence *evidence;
     struct brokers_seen brokers;
     struct waits waits;
+    struct slow_requests requests;
     /* trace events in which a consumer began or stopped waiting for its coordinator */
     struct record *blocks;
     size_t block_count, block_room;

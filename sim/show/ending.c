@@ -8,17 +8,20 @@
 const struct ending_words *ending_words(enum ending ending)
 {
     static const struct ending_words rows[ENDING_COUNT] = {
-        [ENDING_CRASH] = {"crash", "crash of", "crash", "crashed", "crashes"},
-        [ENDING_POWER] = {"power loss", "power loss", "power", "lost power", "loses power"},
-        [ENDING_STOP] = {"stop", "stop of", "stop", "was shut down", "is shut down"},
-        [ENDING_RESTART] = {"restart", "restart of", "restart", "was restarted", "is restarted"},
-        [ENDING_WIPE] = {"wipe", "wipe of", "wipe", "was wiped", "is wiped"},
-        [ENDING_DESTROY] = {"lost machine", "loss of", "destroy", "was destroyed", "is destroyed"},
+        [ENDING_CRASH] = {"crash", "crash of", "crash", "crashed", "crashes", NULL},
+        [ENDING_POWER] = {"power loss", "power loss", "power", "lost power", "loses power", NULL},
+        [ENDING_STOP] = {"stop", "stop of", "stop", "was shut down", "is shut down",
+                         "were shut down"},
+        [ENDING_RESTART] = {"restart", "restart of", "restart", "was restarted", "is restarted",
+                            "were restarted"},
+        [ENDING_WIPE] = {"wipe", "wipe of", "wipe", "was wiped", "is wiped", "were wiped"},
+        [ENDING_DESTROY] = {"lost machine", "loss of", "destroy", "was destroyed", "is destroyed",
+                            "were destroyed"},
         [ENDING_ADDRESS] = {"new address", "new address", "address", "restarted with a new address",
-                            "restarts with a new address"},
+                            "restarts with a new address", NULL},
         [ENDING_DISK] = {"full disk", "disk of", "disk", "stopped when a disk write failed",
-                         "stops because a disk write fails"},
-        [ENDING_EXIT] = {"exit", "exit of", "exit", "exited", "exits"},
+                         "stops because a disk write fails", NULL},
+        [ENDING_EXIT] = {"exit", "exit of", "exit", "exited", "exits", NULL},
     };
     return &rows[ending];
 }

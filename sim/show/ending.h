@@ -26,6 +26,7 @@ struct ending_words {
     const char *cell;
     const char *word;           /* at most 7 letters, for the table of partitions */
     const char *past, *present; /* verbs, such as "was restarted" and "is restarted" */
+    const char *plural;         /* `past` for several nodes, or NULL if it is the same */
 };
 
 const struct ending_words *ending_words(enum ending ending);

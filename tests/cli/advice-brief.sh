@@ -24,4 +24,4 @@ holds "and so does JSON" jq -e '[.advice_words[].what] | index("2") and index("n
 run_explain unclean-election
 tells "the setting that would have kept the data is never hidden" "Turn unclean elections off"
 run_explain kraft-broker-crash
-tells "nor are the limits of the model" "does not simulate rebalances"
+tells "nor are the limits of the model" "Rebalances and log recovery are not simulated"

@@ -30,10 +30,9 @@ sed -n '/^<!-- file mine.json/,/^```$/{/^[{ }]/p; /^```$/q}' docs/tutorial.md >"
 run_explain mine.json --seed 6
 holds "the tutorial's worst seed fits a screen" fits_screen_and_suggests_v
 holds "its table has the split vote and the winner" says_like "CAMPAIGNS .* the vote was split .* term 3 3 of 5 won"
-tells "the caveat is kept" "like=etcd-no-timeout"
-holds "connections are left out" lacks CONNECTIONS
+holds "connections and the versions that reconnect slowly are left out" lacks -E "CONNECTIONS|etcd-no-timeout"
 run_explain mine.json --seed 6 -v
-tells "-v has them, the table and the voters" CONNECTIONS "node round votes result" "won with 3 of 5 ("
+tells "-v has them, the table and the voters" CONNECTIONS "like=etcd-no-timeout" "node round votes result" "won with 3 of 5 ("
 
 run_explain "$PWD/scenarios/incidents/i6-persist-after-send.json"
 tells "a broken rule keeps its evidence" "the safety rule" "<- broken here"
@@ -56,8 +55,8 @@ explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"
 tells "an outage that outlasts the duration counts in full" "lost its leader twice, for a total of 2.63 s"
 run_explain s.json --set duration=200s --set 'timeline=[{"at": "4s", "do": "pause", "node": "all", "for": "150s"},
     {"at": "199s", "do": "loss", "probability": "99%"}]'
-tells "an outage that never ends is shown" "NO LEADER AT THE END" "The run ended at 222.259 s"
-tells "  and does not displace a longer one" "The longest outage began at 4.000 s"
+tells "an outage that never ends is shown" "The last outage began at 199.059 s" "never had a working leader again"
+tells "  and a longer one is named" "The longest outage, from 4.000 s, took 150 s"
 explain_timeline '{"at": "4s", "do": "isolate", "node": "follower"}'
 tells "a follower's failed campaigns are shown instead of the first election" "FAILED CAMPAIGNS"
 explain_timeline '{"at": "4s", "do": "block-dial", "from": "n2", "both": true, "by": "certificate"}, {"at": "5s", "do": "restart", "node": "n2"}'

@@ -14,8 +14,11 @@ crash() { printf '{"at": "%s", "do": "crash", "node": "%s", "for": "%s"}' "$@"; 
 explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1
 holds "a second crash is told, with the election of the dead broker" \
     says_like "b1 crashed .* b2 crashed .* b2 was elected, although it was down.* b2's session expired.* b3 was elected"
-holds "  the other partitions keep their own lengths" says_like "In 3 other partitions, the leader was lost, stuck or being replaced for [7-9][.0-9]* s to [0-9.]* s"
 holds "  the text fits 80 columns" fits
+holds "  and leaves out the other partitions' failovers" lacks "being replaced"
+"$program" explain "$folder/kafka.json" --runs 1 --jobs 1 --set acks=1 -v >"$folder/out"
+holds "  which keep their own lengths with -v" says_like "In 3 other partitions, the leader was lost, stuck or being replaced for [7-9][.0-9]* s to [0-9.]* s"
+
 explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1 --format json
 holds "  JSON lists apart the partitions that lost one leader but recovered at different times" \
     jq -e '.timeline.partition == "t/0" and (.partition_outages[0].title | startswith("t/0 had no leader for"))' "$folder/out"
@@ -29,11 +32,11 @@ holds "an only replica that is down neither waits for its session nor rejects wr
     eval 'says "the replication factor is 1" "b1 started again" && lacks -E "old session|rejected"'
 
 explain_kafka '"partitions": 4, "min_insync_replicas": 2' '{"at": "10s", "do": "cut", "from": "b1", "to": ["b2", "b3"], "both": true, "for": "20s"}'
-holds "the timeline is about the verdict's partition" says_like "^WARN (t/[0-3]) had no working leader .* TIMELINE OF \1 "
+holds "the timeline is about the verdict's partition" says_like "^WARN (t/[0-3]) had a leader that reached no follower .* TIMELINE OF \1 "
 
 explain_kafka '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "isolate", "node": "b1", "for": "15s"}'
 holds "without a harm, it is about the longest wait" \
-    says_like "also t/. acknowledged no writes for ([0-9.]* s).* The longest wait was \1 for a producer"
+    says_like "also t/. acknowledged no writes for ([0-9.]* s).* The longest wait was \1, for a producer"
 
 explain_kafka '"partitions": 3' '{"at": "10s", "do": "stop", "node": "each:broker", "every": "15s", "for": "10s"}' --set duration=90s \
     --set 'clients=[]'
@@ -77,7 +80,7 @@ explain_kafka '"partitions": 1, "replication_factor": 1' '{"at": "10s", "do": "i
 holds "a longer session is not advised if it only keeps a leader that no client reaches" \
     eval 'says "had no working leader" "Fix the network" && lacks "Lengthen the session"'
 
-explain_kafka '"partitions": 1' '{"at": "10s", "do": "isolate", "node": ["c1", "b1"], "for": "30s"}, '"$(crash 10s c2 25s)"
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "isolate", "node": ["c1", "b1"], "for": "30s"}, '"$(crash 10s c2 25s)" -v
 holds "steps for a quorum that has returned are for next time, and name only the absent voters" \
     eval 'says "QUORUM BACK SOONER NEXT TIME" "at least one of c1 and c2" && lacks "QUORUM AGAIN"'
 
@@ -129,7 +132,7 @@ plan flap '{"duration": "120s", "network": {"transport": "tcp", "latency": {"uni
     {"at": "45s", "do": "disk-slow", "node": "b3", "for": "20s", "fsync": "200ms"}]}'
 "$program" explain "$folder/flap.json" --runs 1 --jobs 1 >"$folder/out"
 holds "of a series of outages, the longest is told" \
-    says_like "across [0-9]+ outages.* From [^,]*, group g1 received nothing from orders/. for ([0-9.]+ s).* and \1 for group g1"
+    says_like "across [0-9]+ outages.* From [^,]*, group g1 received nothing from orders/. for ([0-9.]+ s).* Group g1 received records, after a wait of \1"
 
 plan handover '{"duration": "25s", "seed": 3, "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
     "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.2]}},

@@ -484,8 +484,8 @@ tells "brokers that crashed for a moment wait for their old sessions" "refused t
 brokers '{"at": "10s", "do": "wipe", "node": ["b1", "b2", "b3"]}'
 tells "records on disks that were all wiped" "The disks of all replicas were wiped: b1, b2 and b3."
 brokers '{"at": "10s", "do": "crash", "node": ["b1", "b2", "b3"], "power": true}'
-tells "records on machines that never return are not blamed on the page cache" \
-    "records were lost" "The records were stored only on b1, b2 and b3, which never come back"
+tells "on machines that never return, the destroyed records are those in the page cache" \
+    "records were lost" "lost records from its page cache"
 holds "the steps to a leader begin with the one that loses least" says_like \
     "first start b. with its disk.* --election-type unclean --topic t --partition 0.* This loses all records"
 brokers '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "11s", "do": "heal", "node": ["b1", "c1"]},

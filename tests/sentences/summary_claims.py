@@ -153,6 +153,17 @@ def is_longest_outage(ctx, begin):
     return begin.contains(ctx.begin) and ctx.end - ctx.begin == max(lengths(ctx))
 
 
+@checks_sentence("^The longest outage, from {t}, took {d}")
+def longest_outage_matches(ctx, begin, took):
+    longest = max(ctx.facts.outages[1:], key=lambda one: one.end - one.begin)
+    return begin.contains(longest.begin) and took.contains(longest.end - longest.begin)
+
+
+@checks_sentence("^The deciding outage began at {t}")
+def is_an_outage(ctx, begin):
+    return begin.contains(ctx.begin)
+
+
 @checks_sentence("^The last outage began at {t}")
 def is_last_outage(ctx, begin):
     return begin.contains(ctx.facts.outages[-1].begin)

@@ -21,6 +21,7 @@ class Context:
     name: str = ""  # the partition that the timeline is about
     at: Any = None  # the Range of the timeline's current row
     told: Any = None  # the partition that the summary is about
+    period: Any = None  # the Range of the slow request or period that the summary has dated
 
     @property
     def partition(self):
@@ -305,6 +306,11 @@ def replicas_never_became(ctx, target):
                    if set(ctx.trace.scenario["timeline"][one["item"]].get("to", [])) == target)
 
 
+@checks("<n> learned that it was no longer the leader")
+def stepped_down(ctx, node):
+    return ctx.now("partition_left", node=node, partition=ctx.partition)
+
+
 @checks("<n> took over as leader")
 def took_over(ctx, node):
     return ctx.now("partition_led", node=node, partition=ctx.partition)
@@ -349,6 +355,12 @@ def deposed_leader_acknowledged(ctx, node, writes, until):
 
 
 # ---- timeline: waits ----
+
+@checks(r"For <d>, group billing waited for a reply from <n>(?: \(request.timeout.ms is <d>\))?")
+def fetch_was_slow(ctx, wait, broker, timeout):
+    return (ctx.now("sent", kind="consume", to=broker) and (not timeout or timeout.has(REQUEST_TIMEOUT))
+            and not ctx.trace.find("delivered", ctx.at.high, ctx.at.low + wait.low - 1, "consume_reply", sender=broker))
+
 
 @checks("For <d>, <w>")
 def record_was_stuck(ctx, wait, place):
@@ -560,6 +572,23 @@ def had_no_leader(ctx, name, wait):
     return has_leaderless_period(ctx, name, wait, lambda append: True)
 
 
+def reached_no_follower(ctx, name, at_ns):
+    leader = leader_at(ctx, name, at_ns)
+    return not ctx.trace.is_down(leader, at_ns) and not ctx.trace.find("delivered", at_ns, at_ns + SETTLE, "fetch", node=leader,
+                                                                       index=ctx.trace.number(name))
+
+
+@checks("<p> had a leader that reached no follower for (?:the last )?<d>")
+def had_lone_leader(ctx, name, wait):
+    return had_no_leader(ctx, name, wait) and any(
+        reached_no_follower(ctx, name, (since + until) // 2) for _, since, until in ctx.trace.outages("partition", name))
+
+
+@checks("From <t>, it had a leader that reached no follower")
+def had_lone_successor(ctx, since):
+    return reached_no_follower(ctx, ctx.told, since.high + SETTLE)
+
+
 @checks("<p> had no working leader for (?:the last )?<d>, apart from a deposed one")
 def had_only_deposed_leader(ctx, name, wait):
     def is_in_latest_epoch(append):
@@ -733,15 +762,6 @@ def other_partitions(ctx):
     return [name for i in range(ctx.trace.topic["partitions"]) if (name := f"{ctx.trace.topic['name']}/{i}") != ctx.told]
 
 
-@checks("In <i> other partitions?, the leader was lost, stuck or being replaced for <d>(?: to <d>)?(?:, and the run <w> before every leader was back)?")
-def other_failovers(ctx, *figures):
-    *counts, ended = figures
-    if bool(ended) != any(one[2] == ctx.trace.end for name in other_partitions(ctx) for one in ctx.trace.outages("partition", name)):
-        return False
-    return has_count_and_range([max((until - since for _, since, until in ctx.trace.outages("partition", name)), default=0)
-                                for name in other_partitions(ctx)], *counts)
-
-
 def longest_wait(ctx, name):
     """A brief wait for the partition's first acknowledgement belongs to the startup."""
     first, *later = (until - since for since, until in ctx.trace.producer_waits(ctx.trace.number(name)))
@@ -753,11 +773,47 @@ def other_stalls(ctx, *figures):
     return has_count_and_range([wait for name in other_partitions(ctx) if (wait := longest_wait(ctx, name)) >= SECOND], *figures)
 
 
-@checks("The longest wait was <d> for a producer(?: and <d> for (?:group billing|a consumer))?")
-def longest_waits(ctx, producer, consumer):
-    groups = [until - since for name, since, until in ctx.trace.outages("client") if name.startswith("group")]
-    return (producer.has(max(longest_wait(ctx, name) for name in [ctx.told, *other_partitions(ctx)]))
-            and (consumer and consumer.has(max(groups)) if groups else not consumer or consumer.low < SECOND))
+@checks("The longest wait was <d>, for (?:a producer|group billing)(?: on <p>)?")
+def longest_wait_is_metric(ctx, wait, name):
+    return wait.has(ctx.trace.result["metrics"]["client.wait_ms"] * MS)
+
+
+@checks("A record that was produced for <p> at <t> (?=was ack|reached)<w> <d> later")
+def record_was_slow(ctx, name, at, fate, took):
+    ctx.told, ctx.period = name, Range(at.low, at.high + took.high)
+    ends = ctx.trace.find("acked" if fate == "was acknowledged" else "consumed", at.low + took.low, at.high + took.high)
+    return ends and ctx.trace.find("produced", *at, partition=ctx.trace.number(name))
+
+
+@checks("A record that was produced for <p> at <t> was still unacknowledged when the run ended, <d> later")
+def record_was_pending(ctx, name, at, age):
+    ctx.told, ctx.period = name, Range(at.low, ctx.trace.end)
+    return any(age.has(ctx.trace.end - one["at_ns"]) and not ctx.trace.find("acked", produced=one["produced"])
+               for one in ctx.trace.find("produced", *at, partition=ctx.trace.number(name)))
+
+
+@checks("The problem lasted from <t> to (?:<t>|the end of the run)",
+        "Requests of client 1 failed between <t> and (?:<t>|the end of the run)")
+def problem_is_dated(ctx, since, until):
+    ctx.period = Range(since.low, until.high if until else ctx.trace.end)
+    return ctx.trace.result["harms"] and ctx.period.low <= ctx.period.high <= ctx.trace.end + MS
+
+
+@checks("Records queued up: for <d> of that time, <w>")
+def records_queued(ctx, total, place):
+    """The place is checked only where a timeline dates it."""
+    return (ctx.period.high - ctx.period.low) / 2 - SETTLE <= total.high and total.low <= ctx.period.high - ctx.period.low
+
+
+@checks("Client 1 got no acknowledgement between <t> and (?:<t>|the end of the run)")
+def producer_was_unserved(ctx, since, until):
+    return not ctx.trace.find("acked", since.high + 1, until.low - 1 if until else ctx.trace.end)
+
+
+@checks("Group billing waited for its coordinator between <t> and (?:<t>|the end of the run)")
+def coordinator_was_awaited(ctx, since, until):
+    return could_not_commit(ctx, Range((until.low if until else ctx.trace.end) - since.high,
+                                       (until.high if until else ctx.trace.end) - since.low), 1)
 
 
 @checks("The cluster lost its controller <i>, for (?:a total of )?(?:at least )?<d>(?: in a run of <d>)?")

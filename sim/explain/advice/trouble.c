@@ -1,6 +1,6 @@
 /* Gathers the details that are needed to advise an operator on recovering from a lasting outage.
- * Handles two kinds of outage: a missing quorum, and partitions that have no replica left to lead
- * them. A step that brings nodes back is simulated first. */
+ * Handles a missing quorum, partitions that have no replica left to lead them, and partitions whose
+ * leader lacks the followers to accept writes. A step that brings nodes back is simulated first. */
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -105,7 +105,7 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
     const struct page *page = &explain->page;
     uint32_t last = page->episode_count - 1;
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
-    uint32_t outage_index = open ? last : worst_outage_index(explain);
+    uint32_t outage_index = open ? last : story_of(explain).election;
     const struct no_quorum *missing = quorum_loss_explaining(explain, outage_index);
     /* An outage that lasts to the end of the run needs recovery steps, however short it is, unless
      * the missing voters are back by then. Outages caused by slow disks must pass the duration test
@@ -164,7 +164,7 @@ static struct no_quorum seen_from_healthy_voter(const struct explain *explain,
  * while disk writes hung on several voters. */
 static void add_hung_disk_advice(const struct explain *explain, struct recovery_steps *advice)
 {
-    uint32_t outage_index = worst_outage_index(explain);
+    uint32_t outage_index = story_of(explain).election;
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2 ||
         !repair_ends_outage(
@@ -468,6 +468,81 @@ static void add_offline_partition_advice(const struct explain *explain,
         add_partition_recovery_steps(advice, &evidence);
 }
 
+/* The partitions that end the run with a leader, but without the followers to accept writes. */
+struct starved {
+    uint32_t count, first;
+    uint32_t subjects; /* of their outages */
+    struct raft_set leaders, followers;
+};
+
+static bool is_coordinator_of_group(const struct scenario *scenario, uint32_t partition)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].group && scenario->clients[i].coordinator_partition == partition)
+            return true;
+    return false;
+}
+
+static struct starved find_starved_partitions(const struct explain *explain)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    struct starved starved = {0};
+    for (struct outage one = {0};
+         outage_next(explain->run->measures, OUTAGES_OF(WRITES) | OUTAGES_OF(COORDINATOR), &one);) {
+        const struct isr_change *last = isr_at(explain->watch->brokers.isr, one.who.number, NS_MAX);
+        if (one.ending != ENDED_NEVER || (!one.gap->waits && one.gap->alone_ns == NS_MAX) ||
+            outage_length_ns(&one) < LONG_WAIT_NS || !last || !last->agreed ||
+            (one.subject == OUTAGE_OF_COORDINATOR &&
+             !is_coordinator_of_group(scenario, one.who.number)))
+            continue;
+        struct raft_set followers = replicas_of(explain, one.who.number, last->replicas);
+        raft_set_remove(&followers, last->agreed);
+        if (!starved.count++)
+            starved.first = one.who.number;
+        starved.subjects |= 1U << one.subject;
+        raft_set_add(&starved.leaders, last->agreed);
+        set_add_all(&starved.followers, &followers);
+    }
+    return starved;
+}
+
+/* Returns the smallest step that gets writes accepted again in a rerun. */
+static const char *step_for_starved_partitions(const struct explain *explain,
+                                               const struct starved *starved)
+{
+    const struct interval when = {explain->run->duration_ns, NS_MAX};
+    const struct raft_set running = running_nodes(explain, starved->followers);
+    struct raft_set down = starved->followers, all = starved->followers;
+    set_remove_all(&down, &running);
+    const struct raft_set erased = extract_erased_nodes(explain, explain->run->simulated_ns, &down);
+    set_add_all(&all, &starved->leaders);
+    set_remove_all(&all, &erased);
+    if (!set_empty(&down) &&
+        repair_ends_outage(explain, &down, REPAIR_START, starved->subjects, when))
+        return str("Start %s again.", names_text(explain, &down));
+    const char *start = IF(!set_empty(&down), ", and start %s again", names_text(explain, &down));
+    if (repair_ends_outage(explain, &all, REPAIR_RECONNECT, starved->subjects, when))
+        return str("Repair the links of %s%s.", names_text(explain, &all), start);
+    if (repair_ends_outage(explain, &all, REPAIR_ALL, starved->subjects, when))
+        return str("End the faults on %s%s.", names_text(explain, &all), start);
+    return "Move the missing replicas to working brokers (not simulated).";
+}
+
+static void add_starved_partition_advice(const struct explain *explain,
+                                         struct recovery_steps *advice)
+{
+    const struct starved starved = find_starved_partitions(explain);
+    if (!starved.count)
+        return;
+    const char *names =
+        JOIN(" and ", partition_name_of(explain, starved.first),
+             starved.count > 1 ? format_count_of_others(starved.count - 1, "partition") : "");
+    steps_add(advice, RECOVERY_START, "replicas",
+              str("%s %s a leader, but too few followers to accept writes. %s", names,
+                  starved.count > 1 ? "have" : "has",
+                  step_for_starved_partitions(explain, &starved)));
+}
+
 static bool ends_without_leader(const struct explain *explain)
 {
     return explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN;
@@ -475,22 +550,28 @@ static bool ends_without_leader(const struct explain *explain)
 
 struct recovery_steps list_recovery_steps(const struct explain *explain)
 {
-    struct recovery_steps steps = {0};
     if (run_shows_library_bug(explain->run))
-        return steps;
-    /* Steps for a past quorum loss would read as steps for the partitions that are offline now. */
-    if (ends_without_leader(explain) || !find_offline_partitions(explain).count)
+        return (struct recovery_steps){0};
+    bool is_offline = find_offline_partitions(explain).count > 0;
+    bool partitions_work = !is_offline && !find_starved_partitions(explain).count;
+    struct recovery_steps steps = {.is_hindsight =
+                                       partitions_work && !ends_without_leader(explain)};
+    /* Steps for a past quorum loss would read as steps for the partitions that are down now. */
+    if (ends_without_leader(explain) || partitions_work)
         add_quorum_recovery_advice(explain, &steps);
-    add_offline_partition_advice(explain, &steps);
+    if (is_offline)
+        add_offline_partition_advice(explain, &steps);
+    else if (!ends_without_leader(explain))
+        add_starved_partition_advice(explain, &steps);
     return steps;
 }
 
-/* Returns the heading for the recovery steps: about leaders if a partition is offline, or else
- * about the quorum, which may have returned by itself. */
 const char *recovery_title(const struct explain *explain)
 {
     if (find_offline_partitions(explain).count)
         return "HOW TO GET LEADERS AGAIN";
-    return ends_without_leader(explain) ? "HOW TO GET A QUORUM AGAIN"
-                                        : "HOW TO GET THE QUORUM BACK SOONER NEXT TIME";
+    if (ends_without_leader(explain))
+        return "HOW TO GET A QUORUM AGAIN";
+    return find_starved_partitions(explain).count ? "HOW TO GET WRITES ACCEPTED AGAIN"
+                                                  : "HOW TO GET THE QUORUM BACK SOONER NEXT TIME";
 }

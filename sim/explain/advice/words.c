@@ -707,8 +707,11 @@ static void add_simulation_limits_line(const struct explain *explain, struct lin
     if (scenario->elector && scenario->item_count)
         lines_add(
             lines, "limits",
-            "raftsim does not simulate rebalances or per-partition work such as log recovery. With "
-            "many partitions or consumer groups, a real cluster can take minutes longer.");
+            is_brief(explain)
+                ? "Rebalances and log recovery are not simulated, and can add minutes."
+                : "raftsim does not simulate rebalances or per-partition work such as log "
+                  "recovery. With "
+                  "many partitions or consumer groups, a real cluster can take minutes longer.");
 }
 
 /* Compares the run's rate of leader changes with the rate measured on the real cluster. The run

@@ -9,6 +9,7 @@
 #include "sim/explain/sections.h"
 #include "sim/explain/snapshots.h"
 #include "sim/explain/summary.h"
+#include "sim/explain/timeline.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
@@ -192,19 +193,35 @@ static cJSON *tree_of_partition_outages(const struct explain *explain)
 
 static cJSON *tree_of_timeline(const struct explain *explain)
 {
-    const struct story story = partition_story(explain);
-    if (!story.found)
+    const struct told_partition told = story_of(explain).partition;
+    if (!told.found)
         return cJSON_CreateNull();
-    return OBJECT(KEY("partition", partition_name_of(explain, story.partition)),
-                  KEY("words", lines_to_json(story_timeline(explain, &story))));
+    return OBJECT(KEY("partition", partition_name_of(explain, told.index)),
+                  KEY("words", lines_to_json(partition_timeline(explain, &told, LABEL_WITH_TIME))));
+}
+
+static cJSON *tree_of_story(const struct explain *explain)
+{
+    static const char *const kinds[] = {[STORY_OF_LEADER] = "leader",
+                                        [STORY_OF_CLIENT] = "client",
+                                        [STORY_OF_PARTITION] = "partition",
+                                        [STORY_OF_CATCH_UP] = "catch-up",
+                                        [STORY_OF_RULE] = "rule"};
+    const struct story story = story_of(explain);
+    return OBJECT(KEY("about", kinds[story.kind]), KEY("from_ms", tree_of_ms(story.time.from_ns)),
+                  KEY("to_ms", tree_of_ms(story.time.to_ns)),
+                  KEY_OR_NULL(story.part.client, "client", (double)story.part.client),
+                  KEY("partition", story.kind == STORY_OF_PARTITION
+                                       ? partition_name_of(explain, story.partition.index)
+                                       : NULL));
 }
 
 /* On a terminal, the timeline below the summary names the faults. The gist must stand alone. */
 static const char *gist_text(const struct explain *explain)
 {
-    const char *summary = summary_text(explain);
-    const struct story story = partition_story(explain);
-    return SENTENCES(summary, story.found ? story_faults_text(explain, &story) : "");
+    const char *summary = SENTENCES(other_subject_text(explain), summary_text(explain));
+    const struct told_partition told = story_of(explain).partition;
+    return SENTENCES(summary, told.found ? partition_faults_text(explain, &told) : "");
 }
 
 static void add_run(const struct explain *explain, cJSON *tree)
@@ -213,6 +230,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
     objectives_add_json(tree, &objectives);
     tree_add_harms(tree, explain->run);
     ADD_KEYS(tree, KEY("headline", headline_text(explain)), KEY("gist", gist_text(explain)),
+             KEY("story", tree_of_story(explain)),
              KEY("cut_off", or_null(stopped_early_text(explain))),
              KEY("settings", or_null(settings_caveat(explain->page.scenario))),
              KEY("caveat", or_null(transport_warning(explain->page.scenario, "--set"))),

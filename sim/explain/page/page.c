@@ -36,13 +36,13 @@ static void paragraph(const struct explain *explain, const char *words)
 
 /* ---- which episodes ---- */
 
-/* The longest few; the start too, unless it went by as it should. */
-static bool is_told(const struct explain *explain, uint32_t at)
+/* The story's and the longest few; the start too, unless it went by as it should. */
+static bool is_told(const struct explain *explain, const struct story *story, uint32_t at)
 {
     const struct page *page = &explain->page;
     const struct episode *episode = &page->episodes[at];
     uint32_t longer = 0;
-    if (at == 0 && page->episode_count > 1 && worst_outage_index(explain) == 0)
+    if (page->episode_count > 1 && at == story->election)
         return true;
     if (at == 0)
         return episode->terms > 1 || episode->outcome != OUTCOME_ELECTED ||
@@ -68,13 +68,14 @@ static const char *episode_title(const struct explain *explain, uint32_t at)
                has_controller(explain->run) ? "controller" : "leader");
 }
 
-static const char *untold_text(const struct explain *explain, uint32_t told)
+static const char *untold_text(const struct explain *explain, const struct story *story,
+                               uint32_t told)
 {
     const struct page *page = &explain->page;
     uint32_t elected = 0, count = page->episode_count - told;
-    bool start = !is_told(explain, 0);
+    bool start = !is_told(explain, story, 0);
     for (uint32_t i = start ? 1 : 0; i < page->episode_count; i++)
-        elected += !is_told(explain, i) && page->episodes[i].outcome == OUTCOME_ELECTED;
+        elected += !is_told(explain, story, i) && page->episodes[i].outcome == OUTCOME_ELECTED;
     count -= start;
     if (count == 1)
         return str(
@@ -87,18 +88,18 @@ static const char *untold_text(const struct explain *explain, uint32_t told)
               str_count(count), str_count(elected));
 }
 
-static void episodes(const struct explain *explain)
+static void episodes(const struct explain *explain, const struct story *story)
 {
     uint32_t told = 0;
     for (uint32_t i = 0; i < explain->page.episode_count; i++) {
-        if (!is_told(explain, i))
+        if (!is_told(explain, story, i))
             continue;
         told++;
         section(explain, episode_title(explain, i), episode_lines(explain, i));
-        if (i == worst_outage_index(explain) && explain->page.episodes[i].terms > 1)
+        if (i == story->election && explain->page.episodes[i].terms > 1)
             campaign_table(explain, i);
     }
-    paragraph(explain, untold_text(explain, told));
+    paragraph(explain, untold_text(explain, story, told));
 }
 
 /* ---- the rest ---- */
@@ -128,75 +129,54 @@ static void opening(const struct explain *explain, const struct advice *advice)
                                  page->doc);
     notes_print(page->scenario, NULL, page->doc);
     action_notes_print(explain->run, page->doc);
+    paragraph(explain, other_subject_text(explain));
     paragraph(explain, cause_paragraph(explain, advice));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
     paragraph(explain, summary_text(explain));
     paragraph(explain, settings_caveat(page->scenario));
     paragraph(explain, system_start_warning(page->scenario));
-    print_transport_warning(page->scenario, "\n", 2, page->doc);
+    /* With TCP, the warning only lists versions that reconnect more slowly. */
+    if (!is_brief(explain) || !page->scenario->tcp)
+        print_transport_warning(page->scenario, "\n", 2, page->doc);
 }
 
-/* Returns the partition's story if it is the worst part of the run. */
-static struct story worst_story(const struct explain *explain)
+static void timeline_section(const struct explain *explain, const struct told_partition *told)
 {
-    return partitions_are_worst(explain) ? partition_story(explain) : (struct story){0};
+    section(explain, str("TIMELINE OF %s", partition_name_of(explain, told->index)),
+            partition_timeline(explain, told, LABEL_WITH_TIME));
 }
 
-static void story_section(const struct explain *explain, const struct story *story)
+static uint64_t instant_to_show_ns(const struct explain *explain, const struct story *story)
 {
-    section(explain, str("TIMELINE OF %s", partition_name_of(explain, story->partition)),
-            story_timeline(explain, story));
+    const struct judge *judge = &explain->cluster->stream->judge;
+    return judge->broken ? judge->at_ns : story->time.from_ns + interval_length_ns(story->time) / 2;
 }
 
-/* A client's wait that took longer than any time without a leader; NULL: none. */
-static const struct service_wait *worst_wait(const struct explain *explain)
-{
-    const struct service_wait *wait = longest_unexplained_wait(explain->run);
-    const struct episode *episode = &explain->page.episodes[worst_outage_index(explain)];
-    if (harms_have(explain->run->account.harms, HARM_no_leader))
-        return NULL;
-    return wait && wait_length_ns(wait) > outage_duration_ns(explain->run, episode) ? wait : NULL;
-}
-
-static uint64_t worst_instant_ns(const struct explain *explain)
-{
-    const struct episode *episode = &explain->page.episodes[worst_outage_index(explain)];
-    const struct service_wait *wait = worst_wait(explain);
-    const struct story story = worst_story(explain);
-    if (explain->cluster->stream->judge.broken)
-        return explain->cluster->stream->judge.at_ns;
-    if (story.found)
-        return (story.outage.from_ns + story.outage.to_ns) / 2;
-    return wait ? (wait->from_ns + wait->to_ns) / 2
-                : episode->begin_ns + outage_duration_ns(explain->run, episode) / 2;
-}
-
-static void foot(const struct explain *explain)
+static void foot(const struct explain *explain, const struct story *story)
 {
     const struct page *page = &explain->page;
     doc_print(page->doc, "\n");
     if (!is_brief(explain))
         page_command(page, "again", report_replay(page->report));
     const char *instant = str("%s --at %" PRIu64 "ms", page_seed_command(page, "explain"),
-                              worst_instant_ns(explain) / NS_PER_MS);
+                              instant_to_show_ns(explain, story) / NS_PER_MS);
     page_command(page, "instant", instant);
     page_command(page, "plot", page_seed_command(page, "plot"));
     DOC_SAY(page->doc,
             IF(is_brief(explain), "Add -v for the details of each outage and all the advice."));
 }
 
-static void partitions(const struct explain *explain)
+static void partitions(const struct explain *explain, const struct told_partition *told)
 {
     section(explain, "RECORDS LOST", lost_records_lines(explain));
     const struct outage_sections worst = describe_partition_outages(explain, LABEL_WITH_TIME);
-    const struct story story = partition_story(explain);
-    if (story.found)
-        story_section(explain, &story);
+    if (told->found)
+        timeline_section(explain, told);
     for (uint32_t i = 0; i < worst.described; i++) {
         const struct partition_outage *other = &worst.outages[i];
-        if (!story.found || other->partition != story.partition ||
-            other->from_ns > story.outage.to_ns || other->to_ns < story.outage.from_ns)
+        if (!told->found || other->partition != told->index || other->from_ns > told->time.to_ns ||
+            other->to_ns < told->time.from_ns)
             section(explain, worst.titles[i], worst.lines[i]);
     }
     section(explain, "OTHER PARTITION ELECTIONS", partition_lines(explain));
@@ -207,8 +187,13 @@ static void recovery_and_order(const struct explain *explain)
 {
     struct lines lines = {0};
     struct recovery_steps recovery_steps = list_recovery_steps(explain);
-    for (uint32_t i = 0; i < recovery_steps.count; i++)
-        lines_add(&lines, recovery_steps.steps[i].what, recovery_steps.steps[i].text);
+    for (uint32_t i = 0; i < recovery_steps.count; i++) {
+        const struct step *step = &recovery_steps.steps[i];
+        /* After the outage, the advice to start or reconnect nodes only repeats the story. */
+        if (!is_brief(explain) || !recovery_steps.is_hindsight ||
+            (step->kind != RECOVERY_START && step->kind != RECOVERY_NETWORK))
+            lines_add(&lines, step->what, step->text);
+    }
     if (recovery_steps.count &&
         recovery_steps.steps[recovery_steps.count - 1].kind >= RECOVERY_MEMBERS)
         lines_add(&lines, "note", "Steps that change members or can lose data were not simulated.");
@@ -216,74 +201,79 @@ static void recovery_and_order(const struct explain *explain)
     section(explain, "IF MESSAGES ARRIVED IN ORDER", reordering_warning_lines(explain));
 }
 
-static void raft_leaders(const struct explain *explain)
+static void raft_leaders(const struct explain *explain, const struct story *story)
 {
-    episodes(explain);
+    episodes(explain, story);
     section(explain, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", idle_campaign_lines(explain));
     section(explain, "SNAPSHOTS", snapshot_lines(explain));
     section(explain, "CONNECTIONS", connection_lines(explain));
     recovery_and_order(explain);
 }
 
-/* The one section that explains the headline. */
-static void worst_section(const struct explain *explain)
+/* Returns true for a cold start that was over before the first fault, unless it is the subject. */
+static bool is_unrelated_start(const struct explain *explain, const struct story *story)
+{
+    const struct cluster_state *cluster = explain->cluster;
+    return story->election == 0 && story->part.kind != PART_LEADER && cluster->deed_count &&
+           cluster->deeds[0].began_ns >= explain->page.episodes[0].end_ns;
+}
+
+/* Returns true if a client waited in the story's time, most of which had a working leader. */
+static bool is_wait_despite_leader(const struct explain *explain, const struct story *story)
+{
+    const struct service_wait *wait = longest_unexplained_wait(explain->run);
+    return (story->kind == STORY_OF_CLIENT ||
+            (wait && interval_overlap_ns(story->time, wait->from_ns, wait->to_ns))) &&
+           2 * leaderless_ns_during(explain->run, story->time) <= interval_length_ns(story->time);
+}
+
+/* The one section that explains the story. */
+static void story_section(const struct explain *explain, const struct story *story)
 {
     const struct page *page = &explain->page;
-    const struct story story = worst_story(explain);
-    const struct service_wait *wait = worst_wait(explain);
-    if (story.found) {
-        story_section(explain, &story);
-    } else if (catch_up_is_worst(explain)) {
+    if (story->kind == STORY_OF_PARTITION) {
+        timeline_section(explain, &story->partition);
+    } else if (story->kind == STORY_OF_CATCH_UP) {
         section(explain, "SNAPSHOTS", snapshot_lines(explain));
     } else if (page->episode_count == 1 && slow_replica(explain)) {
         section(explain, "A SLOW REPLICA", slow_replica_lines(explain));
-    } else if (wait) {
-        section(explain, "FAULTS DURING THE WAIT",
-                fault_timeline(explain, (struct interval){wait->from_ns, wait->to_ns}));
+    } else if (is_wait_despite_leader(explain, story)) {
+        section(explain, "FAULTS DURING THE WAIT", fault_timeline(explain, story->time));
     } else {
         struct lines lines =
             page->episode_count == 1 ? idle_campaign_lines(explain) : (struct lines){0};
-        if (!lines.count && is_told(explain, worst_outage_index(explain)))
-            campaign_table(explain, worst_outage_index(explain));
+        if (!lines.count && is_told(explain, story, story->election) &&
+            !is_unrelated_start(explain, story))
+            campaign_table(explain, story->election);
         section(explain, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", lines);
     }
 }
 
-static void open_end_section(const struct explain *explain)
+static void open_end_section(const struct explain *explain, const struct story *story)
 {
     const struct page *page = &explain->page;
     struct lines lines = {0};
     uint32_t last = page->episode_count - 1;
-    bool is_in_summary = worst_outage_index(explain) == last &&
+    bool is_in_summary = story->kind != STORY_OF_PARTITION && story->election == last &&
                          harms_have(explain->run->account.harms, HARM_no_leader);
     if (last && page->episodes[last].outcome == OUTCOME_OPEN && !is_in_summary)
         ended_line(explain, last, &lines);
     section(explain, "NO LEADER AT THE END", lines);
 }
 
-/* Returns the story of the partition whose lost records violated a safety rule, if any. */
-static struct story story_of_violation(const struct explain *explain)
-{
-    const struct records_lost *lost = largest_loss_of_records(explain);
-    const struct cluster_state *cluster = explain->cluster;
-    if (!cluster->stream->judge.broken || !lost || lost->at_ns != cluster->stream->judge.at_ns)
-        return (struct story){0};
-    const struct story story = partition_story(explain);
-    return story.is_of_verdict ? story : (struct story){0};
-}
-
-/* What is worst comes first, and what would have helped against it next. */
+/* The story comes first, and what would have helped against it next. */
 static void all_of_it(const struct explain *explain, const struct advice *advice)
 {
-    const struct story story = story_of_violation(explain);
+    const struct story story = story_of(explain);
+    bool is_broken = explain->cluster->stream->judge.broken;
     opening(explain, advice);
     if (explain->cluster->stream->blamed.node) {
         DOC_SECTION(explain->page.doc, "HOW THE RULE WAS BROKEN");
         page_blamed_answer(&explain->page);
-    } else if (is_brief(explain) && story.found &&
+    } else if (is_brief(explain) && is_broken && story.kind == STORY_OF_PARTITION &&
                explain->page.scenario->elector == &elector_kraft) {
         /* Kafka's rules are known, so the faults explain more than the messages do. */
-        story_section(explain, &story);
+        timeline_section(explain, &story.partition);
     } else {
         section(explain, "HOW THE RULE WAS BROKEN", violation_lines(explain));
     }
@@ -291,26 +281,26 @@ static void all_of_it(const struct explain *explain, const struct advice *advice
             end_state_lines(&explain->watch->standstill, STANDSTILL_NODES));
     page_user_log(&explain->page);
     if (is_brief(explain)) {
-        if (!explain->cluster->stream->judge.broken) {
-            worst_section(explain);
-            open_end_section(explain);
+        if (!is_broken) {
+            story_section(explain, &story);
+            open_end_section(explain, &story);
         }
         recovery_and_order(explain);
         advice_section(explain, advice);
     } else if (explain->page.doc->format == DOC_JSON) { /* read from the top, unlike a terminal */
         advice_section(explain, advice);
-        partitions(explain);
-        raft_leaders(explain);
-    } else if (partitions_are_worst(explain)) {
-        partitions(explain);
+        partitions(explain, &story.partition);
+        raft_leaders(explain, &story);
+    } else if (story.kind == STORY_OF_PARTITION && !is_broken) {
+        partitions(explain, &story.partition);
         advice_section(explain, advice);
-        raft_leaders(explain);
+        raft_leaders(explain, &story);
     } else {
-        raft_leaders(explain);
-        partitions(explain);
+        raft_leaders(explain, &story);
+        partitions(explain, &story.partition);
         advice_section(explain, advice);
     }
-    foot(explain);
+    foot(explain, &story);
 }
 
 void explain_add_page_json(struct explain explain, const struct advice *advice, cJSON *tree)

@@ -82,6 +82,30 @@ const char *deposed_leader_clause(const struct measures *measures, uint32_t part
     return IF(bits & LATE_ACK_DEPOSED, ", apart from a deposed one");
 }
 
+uint64_t leader_alone_since_ns(const struct measures *measures, uint32_t partition,
+                               struct interval period)
+{
+    const struct partition_gap *gaps;
+    for (size_t i = measures_partition_gaps(measures, &gaps); i-- > 0;)
+        if (gaps[i].partition == partition && gaps[i].from_ns < period.to_ns &&
+            gaps[i].to_ns >= period.to_ns)
+            return gaps[i].alone_ns;
+    return NS_MAX;
+}
+
+bool leader_was_alone(const struct measures *measures, uint32_t partition, struct interval period)
+{
+    return leader_alone_since_ns(measures, partition, period) <= period.from_ns &&
+           !late_acks(measures, partition, period);
+}
+
+const char *failed_leader_phrase(const struct measures *measures, uint32_t partition,
+                                 struct interval period)
+{
+    return leader_was_alone(measures, partition, period) ? LEADER_WITHOUT_FOLLOWERS
+                                                         : "no working leader";
+}
+
 const char *late_writes_clause(const struct measures *measures, uint32_t partition,
                                struct interval period)
 {

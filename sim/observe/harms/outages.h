@@ -40,6 +40,17 @@ const char *deposed_leader_clause(const struct measures *measures, uint32_t part
 const char *late_writes_clause(const struct measures *measures, uint32_t partition,
                                struct interval period);
 
+/* For a period in which the partition had no working leader, returns from when to its end it did
+ * have a leader, which reached none of its followers. Returns NS_MAX if it did not. */
+uint64_t leader_alone_since_ns(const struct measures *measures, uint32_t partition,
+                               struct interval period);
+/* Returns true if that holds for the whole period, and the leader acknowledged nothing. */
+bool leader_was_alone(const struct measures *measures, uint32_t partition, struct interval period);
+#define LEADER_WITHOUT_FOLLOWERS "a leader that reached no follower"
+/* Returns what the partition had in such a period: "no working leader", or the phrase above. */
+const char *failed_leader_phrase(const struct measures *measures, uint32_t partition,
+                                 struct interval period);
+
 /* Returns true for an outage of the Raft leader or of a partition of `topic`, which may be NULL. */
 bool outage_affects_topic(const struct outage *outage, const struct metadata_topic *topic);
 /* Returns limit_of_wait_ns, plus the time of a first wait that the cold start explains. */

@@ -258,6 +258,11 @@ uint64_t period_divisor_ns(const struct measures *measures, const struct period 
     return period->window ? length_ns : without_waiting_ns(measures->cluster, length_ns);
 }
 
+struct run_part measures_slowest_request(const struct measures *measures, uint32_t window)
+{
+    return measures->requests.periods ? measures->requests.slowest[window] : (struct run_part){0};
+}
+
 uint64_t measures_added_requests(const struct measures *measures, uint64_t total, uint64_t late)
 {
     const struct scenario *scenario = measures->cluster->scenario;

@@ -104,17 +104,14 @@ static struct replica_group group_of(const struct partition_episodes *episodes, 
 
 /* A leader that was given up may not know it, but its followers turn to the next one. If it is
  * elected again, it works once it takes over in the new epoch. */
-static enum leader_state state_of_leader(struct partition_episodes *episodes,
-                                         const struct cluster_state *cluster, uint32_t partition)
+static bool is_leader_gone(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                           uint32_t partition)
 {
     const struct partition_state *state = &episodes->states[partition];
     bool deposed =
         state->agreed != state->leader || (state->deposed && cluster->scenario->elector->epochs);
-    bool given_up =
-        state->open && deposed && partition_cause_is_fault(last(episodes, partition)->cause);
-    struct replica_group group = group_of(episodes, partition);
-    return state->stopped || given_up ? LEADER_FAILED
-                                      : leader_state(&episodes->health, cluster, &group);
+    return state->stopped ||
+           (state->open && deposed && partition_cause_is_fault(last(episodes, partition)->cause));
 }
 
 /* Keeps an episode open for as long as the leader cannot acknowledge. An election that leaves the
@@ -158,11 +155,15 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
     struct partition_state *state = &episodes->states[partition];
     if (!state->leader)
         return;
-    enum leader_state leader = state_of_leader(episodes, cluster, partition);
+    const struct replica_group group = group_of(episodes, partition);
+    bool is_gone = is_leader_gone(episodes, cluster, partition);
+    enum leader_state leader =
+        is_gone ? LEADER_FAILED : leader_state(&episodes->health, cluster, &group);
     review_stuck(episodes, partition, leader == LEADER_FAILED, cluster->now_ns);
     struct partition_gap next = {.from_ns = cluster->now_ns,
                                  .to_ns = NS_MAX,
                                  .since_ns = cluster->now_ns,
+                                 .alone_ns = NS_MAX,
                                  .partition = partition,
                                  .waits = leader == LEADER_WAITS};
     struct partition_gap *gap = state->gap ? &episodes->gaps[state->gap - 1] : NULL;
@@ -184,7 +185,9 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
         *gap = next;
         state->gap = state->last_gap = (uint32_t)episodes->gap_count;
     }
-    const struct replica_group group = group_of(episodes, partition);
+    bool is_alone =
+        leader == LEADER_FAILED && !is_gone && !raft_set_has(&episodes->health.hung, state->leader);
+    gap->alone_ns = is_alone ? min_u64(gap->alone_ns, cluster->now_ns) : NS_MAX;
     stopwatch_set(&gap->too_few,
                   (state->offline && state->stopped) ||
                       !partition_can_fail_over(&episodes->health, cluster, &group),

@@ -114,6 +114,8 @@ enum { LATE_ACK_DEPOSED = 1, LATE_ACK_SMALL_ISR = 2, LATE_ACK_CUT_OFF = 4 };
 struct partition_gap {
     uint64_t from_ns, to_ns; /* to_ns: NS_MAX while it lasts */
     uint64_t since_ns;       /* from_ns of the first of the gaps that it continues */
+    /* Since when its only reason has been that the leader reaches no follower, or NS_MAX. */
+    uint64_t alone_ns;
     uint32_t partition;
     bool waits;            /* the leader is well, and waits for followers */
     bool continued;        /* by the partition's next gap, which has another reason */

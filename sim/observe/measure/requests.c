@@ -31,6 +31,14 @@ static bool is_of_cold_start(struct requests *requests, struct flow_id id, uint6
            belongs_to_cold_start(requests->measures, id, (struct interval){began_ns, at_ns});
 }
 
+static inline void add_latency(struct requests *requests, uint32_t period, struct run_part request,
+                               uint64_t took_ns)
+{
+    time_counts_add(&requests->latencies[period], took_ns, 1);
+    if (took_ns != NS_MAX && took_ns > interval_length_ns(requests->slowest[period].time))
+        requests->slowest[period] = request;
+}
+
 /* `took_ns` is NS_MAX for a failure. `partition` is NULL unless a record has an outcome. */
 static inline void add_request(struct requests *requests, struct flow_id id, uint64_t sent_ns,
                                uint64_t took_ns, const struct partition_flow *partition)
@@ -45,10 +53,15 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
          sent_ns - duration_ns >
              longest_request_interval_ns(&cluster->scenario->clients[id.number - 1], id.kind)))
         return;
+    const struct run_part request = {
+        PART_REQUEST,
+        {sent_ns, cluster->now_ns},
+        id.number,
+        partition ? 1 + (uint32_t)(partition - requests->service->partitions) : 0};
     for (uint32_t i = 1; i < requests->periods; i++) {
         const struct window *window = &cluster->scenario->windows[i - 1];
         if (sent_ns >= window->from_ns && sent_ns < window->to_ns)
-            time_counts_add(&requests->latencies[i], took_ns, 1);
+            add_latency(requests, i, request, took_ns);
     }
     if (partition && sent_ns < partition->cold_until_ns)
         return;
@@ -57,7 +70,7 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
         requests->cold_failures += took_ns == NS_MAX;
         return;
     }
-    time_counts_add(requests->latencies, took_ns, 1);
+    add_latency(requests, 0, request, took_ns);
     if (cluster->health_wait.added_ns && cluster->scenario->duration_given)
         requests->added += sent_ns > cluster->scenario->duration_ns && sent_ns <= duration_ns;
     if (took_ns > requests->slowest_ns && took_ns != NS_MAX)
@@ -98,6 +111,7 @@ void requests_open(struct requests *requests, const struct measures *measures)
     requests->service = measures_service(measures);
     requests->periods = cluster->scenario->window_count + 1u;
     requests->latencies = allocate(requests->periods, sizeof *requests->latencies);
+    requests->slowest = allocate(requests->periods, sizeof *requests->slowest);
     cluster_subscribe(cluster, KINDS(RECORD_ANSWERED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP),
                       (struct subscription){.observe = observe_outcome, .state = requests});
 }
@@ -162,5 +176,6 @@ void requests_close(struct requests *requests)
     for (uint32_t i = 0; i < requests->periods; i++)
         free(requests->latencies[i].counts);
     free(requests->latencies);
+    free(requests->slowest);
     *requests = (struct requests){0};
 }

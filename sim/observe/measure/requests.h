@@ -9,6 +9,7 @@ struct requests {
     const struct measures *measures;
     const struct service *service;
     struct time_counts *latencies; /* [0]: the whole run; [1 + i]: those sent in window i */
+    struct run_part *slowest;      /* of each period, the slowest request that did not fail */
     uint32_t periods;              /* the length of `latencies` */
     uint64_t started_ns;           /* the end of the cold start, or 0 if not yet known */
     uint64_t cold_failures;
@@ -22,6 +23,8 @@ bool any_client_gets_replies(const struct scenario *scenario);
 void requests_open(struct requests *requests, const struct measures *measures);
 /* Adds the requests that have no outcome at the end of the run. */
 void requests_finish(struct requests *requests);
+/* `window` is 0 for the whole run. The result is PART_NONE if no request counts. */
+struct run_part measures_slowest_request(const struct measures *measures, uint32_t window);
 void requests_close(struct requests *requests);
 
 #endif

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/observe/measure/outage.h"
-#include "sim/observe/measure/service.h"
+#include "sim/observe/measure/requests.h"
 
 enum row { OUTAGE, WAIT, COLD_START, UNSERVED, FAILED, SLOWEST, LATENCY, ROWS };
 
@@ -154,10 +154,9 @@ static struct run_part part_of_latency(const struct service *service, const stru
 {
     const struct run_part failures =
         part_within(part_of_failed_share(service), period_time(period));
-    const struct run_part slowest = longest_wait_part(service, PART_REQUEST, service->slowest);
     if (failures.kind && failures.time.to_ns > cold_start_end_ns(service->measures))
         return failures;
-    return period_has(period, slowest.time.from_ns) ? slowest : (struct run_part){0};
+    return measures_slowest_request(service->measures, period->window);
 }
 
 static struct run_part client_metric_part(const void *state, const struct measures *measures,

@@ -10,6 +10,7 @@
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
 #include "sim/explain/summary.h"
+#include "sim/explain/timeline.h"
 #include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/show/action_notes.h"
@@ -300,9 +301,9 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
 /* The picture shows the election, but not why a producer's wait outlasted it. */
 static const char *gist_text(const struct explain *explain)
 {
-    const struct story story = partition_story(explain);
+    const struct told_partition told = story_of(explain).partition;
     return SENTENCES(summary_text(explain),
-                     story.found ? story_old_leader_text(explain, &story) : "");
+                     told.found ? partition_old_leader_text(explain, &told) : "");
 }
 
 /* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay

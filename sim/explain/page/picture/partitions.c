@@ -101,15 +101,6 @@ static cJSON *explanation_json(const struct outage_sections *worst, uint64_t beg
     return NULL;
 }
 
-/* Returns the cause, such as "its leader's broker crashed". For several partitions, "its" becomes
- * "their". */
-static const char *leader_loss_cause_text(const struct run *run,
-                                          const struct partition_episode *failover, bool several)
-{
-    const char *cause = partition_loss_text(run->cluster, failover);
-    return several && strncmp(cause, "its ", 4) == 0 ? str("their %s", cause + 4) : cause;
-}
-
 /* Returns a single JSON outage for a group of partitions that lost their leaders at the same
  * instant for the same reason. */
 static cJSON *grouped_outage_json(const struct page_source *source,
@@ -125,9 +116,10 @@ static cJSON *grouped_outage_json(const struct page_source *source,
         if (failover_length_ns(run, &failovers[i]) > failover_length_ns(run, longest))
             longest = &failovers[i];
     }
-    const char *cause = str("%s%s: %s", strs_join(names, ", "),
-                            IF(count > NAMES_MAX, " and %u more", count - NAMES_MAX),
-                            leader_loss_cause_text(run, failovers, count > 1));
+    const char *cause =
+        str("%s%s: %s%s", strs_join(names, ", "),
+            IF(count > NAMES_MAX, " and %u more", count - NAMES_MAX), IF(count > 1, "for each, "),
+            partition_loss_text(run->cluster, failovers));
     cJSON *item =
         OBJECT(KEY("partitions", count), KEY("at", microseconds_json(failovers->begin_ns)),
                KEY("end", microseconds_json(longest->outcome == PARTITION_OPEN ? NS_MAX

@@ -59,8 +59,8 @@ static const char *describe_long_outage(const struct harm_view *view,
         return describe_raft_outage(view, result);
     uint32_t partition = result->subject - 1;
     const struct interval period = {result->began_ns, result->ended_ns};
-    return str("%s had no working leader for %s%s",
-               partition_name(view->cluster->scenario, partition), str_span(result->length_ns),
+    return str("%s had %s for %s%s", partition_name(view->cluster->scenario, partition),
+               failed_leader_phrase(view->measures, partition, period), str_span(result->length_ns),
                deposed_leader_clause(view->measures, partition, period));
 }
 

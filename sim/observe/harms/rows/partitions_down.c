@@ -43,7 +43,8 @@ static const char *describe_leaderless_partitions(const struct harm_view *view,
         str("the %s %s%s", down.from_ns ? "last" : "entire", str_span(result->length_ns),
             deposed_leader_clause(view->measures, result->subject, down));
     if (result->count == 1)
-        return str("%s had no working leader for %s", name, period);
+        return str("%s had %s for %s", name,
+                   failed_leader_phrase(view->measures, result->subject, down), period);
     return str("%s of %s partitions had no working leader, including %s for %s",
                str_count(result->count), str_count(data_partition_count(scenario)), name, period);
 }

@@ -101,6 +101,14 @@ static const char *describe_out_of_sync_replica(const struct harm_view *view,
                str_span(result->length_ns));
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    bool has_exited = detect_unregistered_brokers(view->cluster).count > 0;
+    uint32_t partition = result->subject / view->cluster->scenario->layout.stride;
+    return (struct run_part){PART_OTHER, harm_state_time(view, result), 0,
+                             has_exited ? 0 : 1 + partition};
+}
+
 const struct harm harm_replica_out_of_sync = {
     .name = "replica-out-of-sync",
     .title = "replicas that do not rejoin the ISR",
@@ -115,4 +123,5 @@ const struct harm harm_replica_out_of_sync = {
     .expected_through = {.zero = "partition.isr_expands", .high = "partition.under_replicated_ms"},
     .find = detect_out_of_sync_replicas,
     .text = describe_out_of_sync_replica,
+    .part = find_part,
 };

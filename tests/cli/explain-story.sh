@@ -1,0 +1,72 @@
+# Tests that explain tells the part of the run that its verdict was measured in.
+. tests/cli/lib/claims.sh
+
+explain() { "$program" explain "$folder/s.json" --runs 1 --jobs 1 "$@" >"$folder/out" 2>"$folder/err"; }
+raft() # keys of the scenario
+{
+    plan s '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"transport": "tcp"}, '"$1"'}'
+}
+kafka() # keys of the topic, further keys of the scenario
+{
+    plan s '{"duration": "45s", "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.1"}},
+        "network": {"transport": "tcp"}, "topics": [{"name": "t", "partitions": 1, '"$1"'}], '"$2"'}'
+}
+producer='{"produce": {"topic": "t", "every": "250ms", "from": "5s"}}'
+replicated='"replication_factor": 3, "min_insync_replicas": 2'
+
+raft '"clients": [{"propose": {"every": "250ms", "ask": "leader"}, "timeout": "5s"}], "objectives": {"client.wait_ms": "<= 3s"},
+    "timeline": [{"at": "5s", "do": "disk-stall", "node": "leader", "for": "12s"}]'
+explain
+holds "a wait that is really the client's timeout says so" \
+    says_like "Client 1 completed no commands between 5.000 s and 10.* requests to n. timed out \(the client's timeout is 5 s\)"
+
+raft '"objectives": {"failover_ms@late": "<= 100ms"}, "windows": {"late": ["11s", "20s"]},
+    "timeline": [{"at": "3s", "do": "pause", "node": "all", "for": "5s"}, {"at": "12s", "do": "crash", "node": "leader", "for": "4s"}]'
+explain
+tells "the outage that missed the objective is told, although another is longer" \
+    "The longest outage, from 3.000 s" "The deciding outage began at 12.000 s"
+
+kafka "$replicated" '"clients": ['"$producer"'], "objectives": {"client.wait_ms": "<= 3s"},
+    "timeline": [{"at": "10s", "do": "disk-slow", "node": "partition-leader:t/0", "fsync": "600ms", "for": "10s"}]'
+explain
+holds "a record that queued is told, with the place" \
+    says_like "A record that was produced for t/0 at .* was acknowledged .* later. Records queued up: for .* of that time, writes waited for b1's disk"
+explain --set 'objectives={"client.wait_ms": "<= 60s"}'
+tells "  also if it met the objective" "PASS" "Records queued up"
+explain --set 'objectives={"produce.stall_ms": "<= 100ms"}'
+wait=$("$program" run "$folder/s.json" --format json | jq '.metrics["client.wait_ms"] / 1000')
+holds "  and in another story, the longest wait is still the metric" \
+    awk -v told="$(unwrapped | sed -n 's/.*The longest wait was \([0-9.]*\) s.*/\1/p')" -v wait="$wait" 'BEGIN { exit (told - wait) ^ 2 > 0.003 }'
+
+kafka "$replicated" '"clients": [{"produce": {"topic": "t", "every": "250ms", "from": "5s", "timeout": "10s"}},
+        {"consume": {"topic": "t", "group": "etl", "from": "5s"}}], "objectives": {"client.wait_ms": "<= 20s"},
+    "timeline": [{"at": "12s", "do": "isolate", "node": "partition-leader:t/0", "for": "40s"}]'
+offsets=(--set 'topics[1]={"name": "__consumer_offsets", "partitions": 1, "replication_factor": 3}' --set duration=60s)
+explain "${offsets[@]}"
+tells "a consumer that waits for a replaced leader gets the time at which that one stepped down" \
+    "group etl received nothing from t/0" "b1 learned that it was no longer the leader"
+explain "${offsets[@]}" --set 'timeline[0].do=pause'
+holds "a consumer's wait is told, with the fetch that timed out" \
+    says_like "group etl waited for a reply from b1 \(request.timeout.ms is 30 s\).* Group etl received records, after a wait of"
+
+kafka '"replication_factor": 3' '"clients": [{"produce": {"topic": "t", "every": "250ms", "acks": "1"}}], "objectives": {"failover_ms": "<= 5s"},
+    "timeline": [{"at": "10s", "do": "cut", "from": "b1", "to": ["b2", "b3"], "both": true, "for": "8s"},
+        {"at": "16s", "do": "crash", "node": "b1", "for": "20s"}]'
+explain
+tells "lost data is the subject whatever decided the verdict" "FAIL failover_ms" "This explanation is about the lost data" "log lacked"
+
+kafka '"replication_factor": 2, "min_insync_replicas": 2' '"clients": ['"$producer"'],
+    "timeline": [{"at": "10s", "do": "cut", "from": "b1", "to": "b2", "both": true}]'
+explain
+tells "a leader that reaches no follower is still a leader, and its links are to be repaired" \
+    "t/0 had a leader that reached no follower" "HOW TO GET WRITES ACCEPTED AGAIN" "Repair the links of b1 and b2."
+explain --set 'timeline=[{"at": "10s", "do": "crash", "node": "b2"}]'
+tells "a leader whose follower stays down gets a step too" "t/0 has a leader, but too few followers to accept writes. Start b2 again."
+
+raft '"timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "10s"}, {"at": "5s", "do": "crash", "node": "follower", "for": "10s"}]'
+explain
+holds "steps for an outage that is over are left out" lacks "HOW TO GET"
+explain -v
+tells "  unless -v is given" "HOW TO GET THE QUORUM BACK SOONER NEXT TIME"
+explain --set 'timeline[0].for=null'
+tells "  but the advice to remove a dead voter stays" "remove those voters"
