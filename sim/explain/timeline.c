@@ -64,6 +64,12 @@ static struct timeline timeline_around(const struct explain *explain,
     for (uint32_t position = 0; position < layout->stride; position++)
         if (metadata_replica(layout, partition, position))
             raft_set_add(&timeline.replicas, metadata_replica(layout, partition, position));
+    /* The oldest lost record may date from the cold start, whose events did not lead to the loss.
+     */
+    if (told->part.kind == PART_OTHER && told->has_outage && explain->cluster->deed_count)
+        timeline.period.from_ns =
+            max_u64(timeline.period.from_ns,
+                    min_u64(told->outage.from_ns, explain->cluster->deeds[0].began_ns));
     include_overlapping_outages(&timeline);
     include_earlier_losses_of_replicas(&timeline);
     timeline_include_late_writes(&timeline);

@@ -83,7 +83,7 @@ CONDITIONS = {
 REMARKS = re.compile(
     r"Run `raftsim tune`|raftsim does not (simulate|advise the)|With many partitions|Consider this only if|Use -v|"
     r"Raise --runs|Cost: |Shorter server timeouts are not advised|raftsim skipped \d+ change|The objectives were "
-    r"checked|Shortening the other server timeouts is not advised|"
+    r"checked|Rebalances and log recovery|Shortening the other server timeouts is not advised|"
     r"Avoiding (either one|any one of them) would")  # the last is checked with each cause
 
 
