@@ -68,7 +68,7 @@ static struct headline harmless_headline(const struct explain *explain)
 enum gauge harmless_gauge(const struct explain *explain)
 {
     return find_failed_latency_check(explain->run) == UINT32_MAX ? harmless_headline(explain).gauge
-                                                                 : GAUGE_LATENCY;
+                                                                 : GAUGE_LIMIT;
 }
 
 const char *headline_text(const struct explain *explain)

@@ -14,7 +14,7 @@ enum gauge {
     GAUGE_WAIT,       /* the longest wait of a client or a partition */
     GAUGE_TERMS,      /* unnecessary terms: those not needed to replace a lost leader */
     GAUGE_CATCH_UP,   /* the longest time in which a follower needed snapshots */
-    GAUGE_LATENCY     /* a latency that failed one of the scenario's "expect" checks */
+    GAUGE_LIMIT       /* the measure of an objective or check that the run missed */
 };
 
 /* Returns the quantity that the explanation reports if the run has no harm. */

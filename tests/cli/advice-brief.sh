@@ -15,10 +15,10 @@ for scenario in majority-lost kraft-zone-lost i6-persist-after-send half-link-tc
     holds "the advice for $scenario has at most 20 lines" advice_has_at_most_20_lines
 done
 holds "the best fix has its evidence and its command" advised Survive "Turn pre-vote on" "Unnecessary terms: 15 to 0." "--set"
-holds "removing the fault is listed as the cause" advised Remove "Fix the network"
+holds "not having the passing fault gets one line without a number" advised hindsight "Not having the network faults"
 holds "changes that did not help are left out" lacks "did not help"
 run_explain half-link-tcp -v
-tells "-v shows them" "Fix the network" "did not help"
+tells "-v shows them" "Not having the network faults" "did not help"
 run_explain half-link-tcp --format json
 holds "and so does JSON" jq -e '[.advice_words[].what] | index("2") and index("no help")' "$folder/out"
 run_explain unclean-election

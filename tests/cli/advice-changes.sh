@@ -35,7 +35,8 @@ explain_timeline redpanda '{"at": "20s", "do": "remove-node", "node": "leader"}'
 claim "leadership is not transferred to the node that is removed next" \
     'fix("before you remove the leader").set | map(split("=")[1] | fromjson) | .[1].to - .[0] | length == 3'
 holds "a fix names every objective that it still misses" grep -q "still misses client.wait_ms <= 1s and outage" "$folder/out"
-explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}' --set 'expect={"terms.begun": "<= 0"}'
+explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}' --set 'expect={"terms.begun": "<= 0"}' \
+    --set 'objectives={"outage.total_ms": "<= 10s"}'
 claim "a fix may not make a failed check worse" 'any(.advice[]; .misses == "terms.begun <= 0" and (.helps | not))'
 explain_timeline etcd-3.6 '{"at": "8s", "do": "restart", "node": "each:node", "every": "6s"}'
 claim "a rolling restart is changed once" '[.advice[].set | select(index("timeline[0].do=stop"))][0] | . and sort == unique'

@@ -75,7 +75,7 @@ down='{"at": "10s", "do": "crash", "node": ["n2", "n3"]}'
 explain_json etcd-3.6 '"nodes": 3' "$down"
 claim "either of two crashed voters restores the quorum" 'step | startswith("Start at least one of n2 and n3")'
 explain_json etcd-3.6 '"nodes": 3' "$down"', {"at": "11s", "do": "isolate", "node": "n2"}'
-claim "  but not if one is also cut off" 'step | startswith("Start n2 and n3")'
+claim "  but if one is also cut off, only the other is named" 'step | startswith("Start n3 again")'
 explain_json etcd-3.6 '"nodes": 2' '{"at": "10s", "do": "crash", "node": "n2"}, {"at": "11s", "do": "isolate", "node": "n2"}'
 claim "a voter that is down and cut off needs both repairs" 'step | startswith("Start and reconnect n2")'
 explain_json etcd-3.6 '"nodes": 3' "$down"', {"at": "9s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]]}'

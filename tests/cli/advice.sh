@@ -90,7 +90,7 @@ holds "a hasty rolling restart waits for each server" advised Survive "one step 
 explain_raft_scenario etcd-3.5 4 '{"at": "9s", "do": "stop", "node": "n4"}, {"at": "30s", "do": "crash", "node": "n3", "for": "20s"}'
 holds "a voter that was stopped for good is removed" advised Survive "Remove each voter that is permanently down (etcd-3.5: etcdctl member remove)"
 explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "crash", "node": "n3"}, {"at": "30s", "do": "stop", "node": "n2", "for": "20s"}'
-holds "the dead one of three voters is replaced, for removing it would not help" advised 1 "of downtime"
+holds "the dead one of three voters is replaced, for removing it would not help" advised 1 "Restart n3 before the next fault"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "stop", "node": ["n2", "n3"]}'
 tells "no cure passes through a single voter" "does not advise the following change. Retire" "has a single voter"
 explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "stop", "node": ["n2", "n3", "n4"]}'

@@ -30,7 +30,7 @@ run_explain scenarios/machines-destroyed.json
 tells "two of three machines are lost: only a forced cluster is left" "n1 and n2 lost their disks" \
     "Too few voters still have their data" "--force-new-cluster"
 holds "  no lost machine is to be started" eval 'lacks " again. A quorum" && lacks -E "[Ss]tart or replace"'
-holds "  the first should have been replaced" advised 1 "Replace n" "of downtime" '"remove-node"' '"add-node"'
+holds "  the first should have been replaced" advised 1 "Replace n" "before the next fault" '"remove-node"' '"add-node"'
 write_etcd_scenario '{"at": "10s", "do": "destroy", "node": "n2"}, {"at": "10s", "do": "crash", "node": "n3"}'
 run_explain "$file"
 tells "a machine that only crashed is started, not the lost one" "n2 lost its disk. Do not start it" "Start n3 again"

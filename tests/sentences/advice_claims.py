@@ -33,7 +33,7 @@ HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader"
 HARM = f"({'|'.join(HARMS)})"
 ENDLESS = {"no-leader", "partitions-down", "clients-unserved"}
 LENGTHS_OF_HARMS = {"Longest time without a partition leader": "long-outage", "Time without service": "client-outage",
-                    "Wait for the fault to end": "not-survived", "Longest delay in a backlog": "backlog"}
+                    "Time spent waiting for the fault to end": "not-survived", "Longest delay in a backlog": "backlog"}
 # The metrics that grow with a problem.
 SIZES = ["data.lost", "client.wait_ms", "partition.longest_outage_ms", "outage.total_ms", "terms.begun"]
 # The actions that a noun of the cause may stand for.
@@ -52,7 +52,8 @@ INSTRUCTIONS = {
     "turn automatic preferred": r"rebalance=0s", "(halve|lengthen) the session": r"elector\.timeout=",
     "send broker heartbeats": r"elector\.heartbeat=", "(remove|keep) a lagging follower": r"replica_lag=",
     "(shorten|lengthen) the clients' request|give the clients a request": r"clients\[\d+\]\S*timeout=",
-    r"restart \S+.* of downtime|start .* together with": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
+    r"restart \S+.* before the next fault|start .* together with": r"\.for=|\.start=", "move leadership away": r"transfer|reassign",
+    "stop the faulty node.*SIGKILL": r'"do": "crash"', "stop the faulty node.*SIGTERM": r'"do": "stop"', "leave out": r"\]=null",
     "fix the (network|path)|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
     "keep the clocks": r"for=0s|=null|drift_ppm=0", "keep the disks from filling": r"for=0s|=null",
     "take one step at a time": r'\.(at|every|healthy_for)=|"at"', "stop servers with SIGTERM": r"\.do=stop",
@@ -82,8 +83,8 @@ CONDITIONS = {
 # Sentences that say nothing about this run.
 REMARKS = re.compile(
     r"Run `raftsim tune`|raftsim does not (simulate|advise the)|With many partitions|Consider this only if|Use -v|"
-    r"Raise --runs|Cost: |Shorter server timeouts are not advised|raftsim skipped \d+ change|The objectives were "
-    r"checked|Rebalances and log recovery|Shortening the other server timeouts is not advised|"
+    r"Raise --runs|Cost: |Rebalances and log recovery|Shorter server timeouts are not advised|raftsim skipped \d+ change|"
+    r"But it does not reliably improve|But other runs did not confirm|Shortening the other server timeouts is not advised|"
     r"Avoiding (either one|any one of them) would")  # the last is checked with each cause
 
 
@@ -189,6 +190,8 @@ class Case:
             lines = self.explained["advice_words"]
             command = next(after for line, after in zip(lines, lines[1:]) if line["what"] == entry.label)
             entry.sets = values_of(shlex.split(command["text"]), "--set")
+        if entry.sets is None and entry.label == "hindsight":
+            entry.sets = self.base + tuple(next(fix["set"] for fix in self.explained["advice"] if fix["helps"] and not fix["actionable"]))
         if entry.sets is None:
             named = [fix for fix in self.explained["advice"] if not fix["helps"] and all(
                 re.split(r": |\. | \(", re.sub(r"^If [^,]*, ", "", part))[0][1:] in entry.text
@@ -372,7 +375,7 @@ def no_single_fault(case: Case, _: Entry) -> bool:
 
 @claim(rf"(?i)^(?:If the downtime was planned, )?((?:{'|'.join(INSTRUCTIONS)}).*)\.$")
 def instruction(case: Case, entry: Entry, words: str, *_: str) -> bool | None:
-    if not entry.label.isdigit() and entry.label != "trade-off":
+    if not entry.label.isdigit() and entry.label not in ("trade-off", "wait"):
         return None
     sets = " ".join(case.sets_of(entry))
     left_out = re.match(r"Leave out .*\(line (\d+)", words)
@@ -383,7 +386,12 @@ def instruction(case: Case, entry: Entry, words: str, *_: str) -> bool | None:
             and (entry.heading != "End it now:" or not entry.label.isdigit() or acts_after_an_outage(case, sets)))
 
 
-@claim(r"(?:^R|, and r)estart (.*?) of downtime")
+@claim(r"^(?:Not having the network faults|Replacing .*) would have helped\.$")
+def hindsight(case: Case, entry: Entry) -> bool:
+    return any(is_smaller(*pair) for pair in case.pairs(entry))
+
+
+@claim(r"^Restarting (.*?) would have helped\.$")
 def restart_times(case: Case, entry: Entry, listed: str) -> bool:
     """Each named server is down for the stated time in the run with the fix."""
     _, after = next(case.pairs(entry))
@@ -477,7 +485,20 @@ def remaining_harm(case: Case, entry: Entry, harm: str) -> bool:
     return any(HARMS[harm] in harms_of(after) for _, after in case.pairs(entry))
 
 
-@claim(rf"^But another problem becomes more frequent: the cluster {HARM}\.$")
+@claim(r"^With (?:this change|both changes), a broker is dropped from the ISR")
+def dropped_from_isr(case: Case, entry: Entry) -> bool:
+    before, after = (metric(run, "broker.fenced") + metric(run, "partition.isr_shrinks") for run in next(case.pairs(entry)))
+    return after > before
+
+
+@claim(rf"^Destroyed records: {FIGURE} to {FIGURE}, but {FIGURE} (?:is|are) only on nodes that stay down\.$")
+def offline_records(case: Case, entry: Entry, old: str, new: str, offline: str) -> bool:
+    before, after = next(case.pairs(entry))
+    return (agrees(old, metric(before, "produce.lost")) and agrees(new, metric(after, "produce.lost"))
+            and agrees(offline, metric(after, "data.lost") - metric(after, "produce.lost")))
+
+
+@claim(rf"^But another problem (?:becomes more frequent|appears in this run): the cluster {HARM}\.$")
 def added_harm(case: Case, entry: Entry, harm: str) -> bool:
     def is_renamed_wait(before: Json, after: Json) -> bool:
         return (HARMS[harm] == "client-outage" and "long-outage" in harms_of(before)
@@ -555,7 +576,7 @@ def no_fix(case: Case, _: Entry) -> bool:
     return not case.fixes
 
 
-@claim(r"^No setting that raftsim tried helped without a drawback\.$")
+@claim(r"^No setting that raftsim tried safely improved ")
 def no_setting(case: Case, _: Entry) -> bool:
     return all(fix.heading == "Remove the cause:" for fix in case.fixes)
 

@@ -41,10 +41,12 @@ static const struct row searches[] = {
      "... !pair ... !ordinary"},
     {"a fix may break a check that held", TWO_CRASHES ", 'expect': {'leader_changes': '<= 1'}",
      "+cluster.nodes=5 (breaks a check)"},
-    {"but not worsen one that failed", TWO_CRASHES ", 'expect': {'leader_changes': '<= 0'}",
+    {"but not worsen one that failed",
+     TWO_CRASHES OBJECTIVE("outage.total_ms", "<= 5s") ", 'expect': {'leader_changes': '<= 0'}",
      "-cluster.nodes=5 (misses leader_changes <= 0)"},
     {"a fix that worsens a missed objective is a trade-off",
-     TWO_CRASHES OBJECTIVE("messages.sent.mean", "<= 10"), "-cluster.nodes=5 (misses"},
+     TWO_CRASHES OBJECTIVE("outage.total_ms': '<= 5s', 'messages.sent.mean", "<= 10"),
+     "-cluster.nodes=5 (misses"},
     {"hung disks show only with a client",
      SECONDS(20) PRESET("consul", "")
          THEN(DO("2s", "disk-stall", "'node': ['n2', 'n3'], 'for': '15s'")),
@@ -134,7 +136,7 @@ static const struct row searches[] = {
     {"stopping a hung leader ends an outage that has begun",
      SECONDS(30) PRESET("nomad", "") ", 'clients': [{'propose': {'every': '500ms'}, 'timeout': "
                                      "'1s'}]" THEN(FOR("2s", "disk-stall", "n1", "25s")),
-     "'do': 'crash', 'node': 'n1'} (now)"},
+     "'do': 'stop', 'node': 'n1'} (now)"},
 };
 
 /* clang-format off */
@@ -192,7 +194,7 @@ static const struct rejection {
       SECONDS(10) "'cluster': {'nodes': 4, 'raft': {'election_timeout': ['1s', '1100ms'], "
       "'heartbeat': '100ms'}}" WRITER("1s")
       THEN(DO("2s", "loss", "'probability': 0.7, 'for': '3s'")),
-      "-cluster.raft.heartbeat=50ms (explained run has a new harm)"}},
+      "-cluster.raft.heartbeat=50ms (adds not-survived) (explained run has a new harm)"}},
     {{"too few runs break the rule to show that a fix prevents it",
       SECONDS(8) LOCAL_READS(3) TIMELINE(FOR("4s", "crash", "leader", "8s")),
       "shifts the faults ... -cluster.raft.read=index"}},
@@ -262,6 +264,8 @@ static const struct row recoveries[] = {
     {"starting is not enough while their disks hang",
      ETCD THEN(DO("4s", "disk-stall", "'node': ['n1', 'n2']") AND CRASH("'n1', 'n2'")),
      "Start at least one of n1 and n2 ... need repair"},
+    {"a voter that cannot start is not named if the other is enough",
+     ETCD THEN(AT("4s", "disk-stall", "n1") AND CRASH("'n1', 'n2'")), "Start n2 again"},
     {"an erased voter is not started",
      ETCD THEN(AT("5s", "destroy", "n1") AND AT("5s", "crash", "n2")),
      "[lost] n1 ... Start n2 again"},
@@ -579,7 +583,7 @@ TEST(the_size_in_json_includes_the_outage_of_a_partition_without_clients)
                         PRODUCER("") TIMELINE(FOR("5s", "stop", "partition-leader:u/0", "15s")));
     const struct goal goal = {HARM_COUNT, .gauge = GAUGE_WAIT};
     const struct score score = score_of(it->run, &goal);
-    ck_assert_uint_gt(score.json_size, 10 * NS_PER_S);
+    ck_assert_uint_gt(harm_size_of(it->run, &goal), 10 * NS_PER_S);
     ck_assert_uint_lt(problem_size_to_show(&goal, &score), 5 * NS_PER_S);
     advised_free(it);
 }

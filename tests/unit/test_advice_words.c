@@ -222,7 +222,7 @@ static const struct {
     {"one other seed",
      FULL,
      {OUTAGE},
-     "one other seed ... rests on only 2 runs",
+     "1 of 1 other seed ... rests on only 2 runs",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(1, 1)), SHORTER)}},
     {"no other seed",
      FULL,
@@ -237,7 +237,7 @@ static const struct {
     {"this run does not count",
      FULL,
      {OUTAGE},
-     "misses the leader ... On 8 other seeds ... !Clients",
+     "misses the leader ... on 8 other seeds ... !Clients",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(8, 8), .other_roles = true),
           SHORTER)}},
     {"so the figure is a median",
@@ -275,7 +275,7 @@ static const struct {
     {"an earlier outage hides the gain",
      FULL,
      {ENDLESS},
-     "no longer ends in an outage ... also helps on 8 of 8",
+     "no longer ends in an outage ... confirmed on 8 other seeds. ... !median",
      {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(20, .terms = 0))}},
     {"a violation",
      FULL,
@@ -306,7 +306,7 @@ static const struct {
     {"nothing helps",
      BRIEF,
      {OUTAGE},
-     "found no change ... These changes did not help: do A; do B. ... !trade-off ... !no "
+     "No setting ... the time without a leader ... These changes did not help: do A; do B. ... !trade-off ... !no "
      "configurable",
      {FIX(a, SETTING, USELESS), FIX(b, SETTING, USELESS)}},
     {"a kind is named once",
@@ -460,6 +460,7 @@ TEST_EACH(the_advice_gives_each_fix_its_figures_and_drawbacks, 0, countof(rows))
         struct fix *fix = fix_add(&advice.fixes, rows[_i].fixes[i].kind);
         *fix = rows[_i].fixes[i];
         fix->does = fix->kind->does;
+        fix->summary = fix_instruction(fix);
         fix->own = fix->own ? fix->own : "";
     }
     assert_says(rows[_i].claim, advised_text(advice_lines(&it->explain, &advice)), rows[_i].says);

@@ -25,6 +25,13 @@ enum advised_run {
 enum fix_group { GROUP_END_NOW, GROUP_SURVIVE, GROUP_REMOVE_CAUSE, FIX_GROUP_COUNT };
 enum fix_group fix_group_of(const struct fix *fix);
 
+/* A necessary cause, and the reruns without it. */
+struct cause_removal {
+    const char *name;
+    const char *entry; /* a fault's place, such as "timeline[2]"; NULL for a condition */
+    struct trial_variant variant;
+};
+
 struct advice {
     enum advised_run subject;
     /* the changes that turn the user's scenario into the one that the advice is about */
@@ -39,6 +46,8 @@ struct advice {
     /* The causes: each fault or permanent condition (such as slow disks) without which the harm
      * disappears. */
     struct strs necessary;
+    struct cause_removal *removals; /* one for each of them, except "the faults" */
+    size_t removal_count;
     /* some fault could not be tested, because the reruns hit their limit on simulated events */
     bool partly_known;
     /* Set only if no single fault is necessary. `needs_faults`: the harm disappears when all faults
@@ -49,9 +58,10 @@ struct advice {
      * other fault that does, when it is added to them. `needs_several`: no single one does. */
     struct strs sufficient;
     bool needs_several;
-    /* Set only if the necessary faults do reproduce the problem: each other fault without which
-     * clients wait much less. */
-    struct strs aggravating;
+    /* Set only if the necessary faults do reproduce the problem. `aggravating`: each other fault
+     * without which clients wait much less. For a missed limit, `also_enough` takes its place: each
+     * other fault that misses the limit on its own. */
+    struct strs aggravating, also_enough;
     /* The paths of the entries that matter only because they kept another entry from helping */
     struct strs incidental;
     /* The removal of each named fault that no advised fix removes. These are measured, but not
@@ -97,11 +107,6 @@ struct score comparable_baseline(const struct goal *goal, const struct score *be
 /* Says whether luck could explain the gain of a fix, by a paired sign test at 2.5 %. */
 enum gain_evidence { EVIDENCE_TOO_FEW_RUNS, EVIDENCE_CHANCE, EVIDENCE_CONFIRMED };
 enum gain_evidence evidence_of(const struct fix_result *judgement);
-/* Returns true if `after` is at least a tenth below `before`. */
-static inline bool falls_by_a_tenth(uint64_t before, uint64_t after)
-{
-    return after < before && before - after >= before / 10;
-}
 /* Runs a change of settings through each routine, and fills in fix->routines. Returns true if the
  * change adds a harm there (routine.c). */
 bool harms_routines(struct advice *advice, struct fix *fix);
@@ -116,6 +121,7 @@ bool is_more_frequent(enum harm_id id, uint64_t without, uint64_t with, uint64_t
 uint64_t lower_median(uint64_t *numbers, uint32_t count);
 /* For stable_sort: the order in which fixes are tried and listed. */
 int compare_fixes_by_rank(const void *one, const void *other);
+void add_necessary_cause(struct advice *advice, struct cause_removal removal);
 /* Finds the faults without which the harm disappears, and adds them to advice->necessary. Then
  * finds advice->sufficient. `run` is the unchanged run on the original seed, and `budget` is in
  * simulated events (necessary.c). */

@@ -105,10 +105,21 @@ static enum part infrastructure_affected_by(const struct fixes *fixes, const str
     return links >> action->cause & 1 ? LINKS : NO_PART;
 }
 
-/* Adds a candidate fix that removes every fault that affects one kind of infrastructure, such as
- * disks. A cluster should tolerate temporary network partitions. So a fix that removes nothing else
- * is marked as a mitigation, not a cure. */
-static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
+/* Returns true if the entry's fault, or its recurrence, lasts as long as the run. */
+static bool lasts_to_the_end(const struct fixes *fixes, const struct item *entry)
+{
+    const struct deed *fault = first_firing_of(fixes, entry);
+    uint64_t duration_ns = fixes->run->duration_ns;
+    if (entry->chaos)
+        return entry->until_ns >= duration_ns;
+    return entry->until_repaired ||
+           (fault ? fault_end_ns(fault) >= duration_ns : !entry->for_given);
+}
+
+/* Adds a candidate fix that removes the faults that affect one kind of infrastructure, such as
+ * disks: all of them, or only those that never end. A cluster should tolerate temporary network
+ * partitions. So a fix that removes nothing else is marked as a mitigation, not a cure. */
+static struct fix *add_removal(struct fixes *fixes, enum part part, bool only_lasting)
 {
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = fix_add(fixes, &kinds[part]);
@@ -116,7 +127,8 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
     /* Iterate backwards, so that removing a timeline entry does not shift the remaining indexes. */
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct item *entry = &scenario->items[i];
-        if (infrastructure_affected_by(fixes, entry) != part)
+        if (infrastructure_affected_by(fixes, entry) != part ||
+            (only_lasting && !lasts_to_the_end(fixes, entry)))
             continue;
         const struct deed *fault = first_firing_of(fixes, entry);
         accidents &=
@@ -133,6 +145,24 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
     }
     fix->only_mitigates = accidents && fix->variant.sets.count;
     return fix;
+}
+
+static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
+{
+    return add_removal(fixes, part, false);
+}
+
+/* Proposes to remove the faults of these links, and returns the fix that repairs the lasting ones.
+ * If others pass by themselves, a second fix removes those too, which only hindsight can do. */
+static struct fix *add_link_repair(struct fixes *fixes, enum part part)
+{
+    struct fix *all = add_removal(fixes, part, false);
+    all->traits |= HINDSIGHT;
+    all->hindsight = "Not having the network faults";
+    struct fix *lasting = add_removal(fixes, part, true);
+    if (variant_equals(&lasting[-1].variant, &lasting->variant))
+        lasting[-1].variant.sets = (struct strs){0};
+    return lasting;
 }
 
 void propose_preventing_fault(struct fixes *fixes, const struct item *entry, const char *cause)
@@ -292,7 +322,7 @@ static void propose_network_fixes(struct fixes *fixes)
         if (distribution_high(&class->latency) > distribution_high(slowest))
             slowest = &class->latency;
     }
-    struct fix *fix = add_fault_removal(fixes, LINKS);
+    struct fix *fix = add_link_repair(fixes, LINKS);
     if (loss >= UINT64_MAX / 101) { /* a loss of about 1 % or more counts as a fault */
         override_network_key(fixes, fix, "loss", "0");
         fix->condition =
@@ -323,6 +353,6 @@ void propose_fault_removals(struct fixes *fixes)
         fix->does = "Keep the state machine from stalling: defragment only followers that serve no "
                     "clients, and split large requests";
     add_fault_removal(fixes, ADDRESSES);
-    add_fault_removal(fixes, CLIENT_LINKS);
+    add_link_repair(fixes, CLIENT_LINKS);
     propose_network_fixes(fixes);
 }

@@ -47,7 +47,7 @@ const char *fix_price(const struct fix *fix)
                 fix->second && fix->second != fix->kind ? fix->second->price : NULL);
 }
 
-void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
+struct fix *fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
 {
     struct fix *pair = fix_add(pairs, first->kind);
     /* Describe a change to the cluster before an operation that moves its leader. */
@@ -75,6 +75,7 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     pair->both_instructions = str("%s, and %c%s", instructions[0],
                                   tolower((unsigned char)*instructions[1]), instructions[1] + 1);
     pair->condition = first->condition ? first->condition : second->condition;
+    return pair;
 }
 
 bool fixes_set_same_key(const struct fix *first, const struct fix *second)
@@ -240,6 +241,12 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     for (size_t i = 0;
          before->elector == &elector_kraft && !*fix->own && i < fix->variant.sets.count; i++)
         fix->own = kafka_timer_text(after, fix->variant.sets.items[i]);
+    fix->summary = fix_instruction(fix);
+    if (fix->assumes_plan) { /* the operator's procedure is then no certain cause either */
+        fix->does = str("If the downtime was planned, %c%s", tolower((unsigned char)*fix->does),
+                        fix->does + 1);
+        fix->condition = NULL;
+    }
     fix->is_setting = is_configuration_change(fix);
     fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);

@@ -48,7 +48,9 @@ enum fix_trait {
     AVOIDS_STALLS = 1 << 6,
     TUNABLE = 1 << 7,      /* `raftsim tune` can weigh the fix against its cost */
     LOSES_SERVER = 1 << 8, /* the fix gives up a server, which a partial gain does not justify */
-    RISKS_DATA = 1 << 9 /* acknowledged data is less safe, so the fix's price is always printed */
+    RISKS_DATA = 1 << 9, /* acknowledged data is less safe, so the fix's price is always printed */
+    /* No operator can do this: it avoids a passing fault, or repairs one within seconds. */
+    HINDSIGHT = 1 << 10
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
@@ -63,7 +65,8 @@ struct fix_kind {
     const char *price; /* the drawback of the fix, or NULL if it is negligible */
 };
 
-/* How much of the targeted harm remains with a fix. */
+/* How much of the problem remains with a fix. A missed limit is gone if the explained run meets it,
+ * and so do most of the other runs that missed it. */
 enum level { LEVEL_GONE, LEVEL_LOWER, LEVEL_SAME };
 
 /* The result of comparing reruns with and without a fix. */
@@ -71,7 +74,13 @@ struct fix_result {
     enum level level;
     enum harm_id left;  /* the most serious harm that most runs still have; HARM_COUNT: none */
     enum harm_id added; /* the most serious harm that more runs have than before */
-    bool single_voter;  /* the fix leaves the cluster with one voter */
+    /* For a limit that is still missed: 1 + the tenths of the explained run's amount that remain.
+     * Otherwise 0. */
+    uint32_t remaining;
+    /* As many records count as lost, but they are intact on nodes that are down. */
+    bool keeps_data_offline;
+    bool adds_only_here; /* `added` is new in the explained run, but not more frequent in all */
+    bool single_voter;   /* the fix leaves the cluster with one voter */
     /* On the original seed, the runs with and without the fix cannot be compared: one of the
      * scenario's faults no longer fired with the fix, or a run gave no result. */
     bool other_faults;
@@ -86,8 +95,9 @@ struct fix_result {
     uint32_t harmed, pairs, wins, losses;
     /* the median over those reruns of the quantity to reduce, with the fix and without it */
     uint64_t median, median_before;
-    uint64_t json_median, json_median_before; /* the same of score.json_size */
-    uint64_t changes, changes_before;         /* leader changes, summed over all trials */
+    struct reading median_reading, median_reading_before; /* the same for a missed limit */
+    uint64_t json_median, json_median_before;             /* the same of score.json_size */
+    uint64_t changes, changes_before; /* leader changes, summed over all trials */
 };
 
 /* The everyday operations that a change of settings must also get through. */
@@ -109,12 +119,15 @@ struct fix {
     struct trial_variant variant;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
     const char *does, *condition;
+    const char *summary;   /* the instruction, without an "If ..." before it; not set for a pair */
+    const char *hindsight; /* with HINDSIGHT: the change as a noun, such as "Not having the cut" */
     const char *both_instructions; /* of a pair: `does` without the reasons */
     /* how to apply the fix in the real system's own terms: a setting or command, such as
      * "pre-vote = true"; empty if unknown */
     const char *own;
     enum effort effort;
     uint32_t traits;
+    bool assumes_plan;  /* the fix applies only if a crash was planned downtime */
     bool names_version; /* `own` names another version, not a setting */
     bool by_command;    /* an operator's command transfers leadership or configures autopilot */
     /* True if the fix must never be rated as a complete cure. Such a fix relies on luck, for
@@ -135,7 +148,8 @@ struct fix {
     const char *misses;       /* an objective or check that the fix makes worse, or NULL */
     bool misses_check;        /* `misses` names a check in "expect" */
     struct strs still_misses; /* objectives that are missed with and without the fix */
-    struct strs breaks;       /* passed checks that the fix fails on their bad side */
+    bool misses_limit_elsewhere; /* another seed still misses the objective that is the subject */
+    struct strs breaks;          /* passed checks that the fix fails on their bad side */
     struct fix_result judgement;
 };
 
@@ -157,6 +171,12 @@ static inline bool fixes_share_a_kind(const struct fix *a, const struct fix *b)
 {
     return includes_kind(a, b->kind, b->undone) ||
            (b->second && includes_kind(a, b->second, b->second_undone));
+}
+
+/* Returns true if the fix gets a number in the advice. */
+static inline bool is_advised(const struct fix *fix)
+{
+    return fix->helps && !(fix->traits & HINDSIGHT);
 }
 
 static inline bool adds_harm_to_routine(const struct fix *fix)
@@ -206,9 +226,9 @@ const char *fix_instruction(const struct fix *fix);
 const char *fix_reason(const struct fix *fix);
 /* Returns the drawbacks of a fix or of both fixes of a pair, or "". */
 const char *fix_price(const struct fix *fix);
-/* Appends a fix that combines two others. `second` must have been listed for the scenario with
- * `first` applied. */
-void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
+/* Appends and returns a fix that combines two others. `second` must have been listed for the
+ * scenario with `first` applied. */
+struct fix *fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
 
 /* Returns true if one fix would override a value that the other sets. */
 bool fixes_set_same_key(const struct fix *first, const struct fix *second);

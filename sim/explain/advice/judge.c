@@ -1,4 +1,4 @@
-/* Decides whether a fix helps: it must reduce the most serious harm and add no other harm.
+/* Decides whether a fix helps: it must reduce the subject's measure and add no harm.
  * sim/study/change later rechecks the fixes that pass. */
 
 #include "sim/base/statistics.h"
@@ -16,8 +16,11 @@ struct sums {
     /* the runs that had no harm without the fix, and how many of them have each harm with it */
     uint32_t harmless, spoiled[HARM_COUNT];
     uint32_t ordinary[2];
+    uint32_t meet_limit; /* of the sign test's pairs, those that meet the limit with the fix */
+    uint64_t destroyed[2];
     uint64_t amount[2], leaderless_ns[2], wait_ns[2], unwritable_ns[2], lost[2], failover_ns;
     uint64_t amounts[2][TRIALS_MAX], json_sizes[2][TRIALS_MAX];
+    uint32_t trials[TRIALS_MAX]; /* the trial that each entry of these arrays comes from */
 };
 
 uint32_t harms_not_new_after(uint32_t harms)
@@ -33,27 +36,32 @@ bool is_more_frequent(enum harm_id id, uint64_t without, uint64_t with, uint64_t
     return is_harm_made_worse(&change, id, runs);
 }
 
+/* Returns the harms of one seed for which the fix is not to blame. */
+static uint32_t harms_without_fix(const struct score *before, const struct score *after)
+{
+    /* A safety violation stops the run early and hides later harms. */
+    uint32_t harms = broke_safety_rule(before) ? before->harms | after->harms
+                                               : harms_not_new_after(before->harms);
+    /* A wait during a long outage is reported as that outage. So a wait that the fix does not
+     * lengthen only changes its name. */
+    if (harms_have(harms, HARM_long_outage) && after->wait_ns <= before->wait_ns)
+        harms |= after->harms & HARM_BIT(client_outage);
+    return harms;
+}
+
 /* Adds one seed's runs, without and with the fix, to the totals. The quantity to reduce
  * (score->amount) is added only if `counts` is set. */
 static void add_run_pair_to_totals(struct sums *sums, const struct score *const scores[2],
                                    bool counts)
 {
     for (size_t with_fix = 0; with_fix < 2; with_fix++) {
-        uint32_t harms = scores[with_fix]->harms;
-        /* A safety violation stops the run early and hides later harms. So if the run without the
-         * fix had a violation, count the harms of the fixed run as already present. */
-        if (with_fix == 0)
-            harms |= broke_safety_rule(scores[0]) ? scores[1]->harms : harms_not_new_after(harms);
-        /* A wait during a long outage is reported as that outage. So a wait that the fix does not
-         * lengthen only changes its name. */
-        if (with_fix == 0 && harms_have(harms, HARM_long_outage) &&
-            scores[1]->wait_ns <= scores[0]->wait_ns)
-            harms |= scores[1]->harms & HARM_BIT(client_outage);
+        uint32_t harms = with_fix ? scores[1]->harms : harms_without_fix(scores[0], scores[1]);
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
             sums->harmed[with_fix][id] += harms_have(harms, id);
         sums->ordinary[with_fix] += scores[with_fix]->ordinary;
         sums->amount[with_fix] += counts ? scores[with_fix]->amount : 0;
         sums->leaderless_ns[with_fix] += scores[with_fix]->leaderless_ns;
+        sums->destroyed[with_fix] += scores[with_fix]->destroyed;
         sums->lost[with_fix] += scores[with_fix]->lost;
         sums->wait_ns[with_fix] += scores[with_fix]->wait_ns;
         sums->unwritable_ns[with_fix] += scores[with_fix]->unwritable_ns;
@@ -128,6 +136,17 @@ static enum level rate_remaining_harm(const struct sums *sums, const struct goal
                : LEVEL_SAME;
 }
 
+/* Rates a fix by the missed limit. It must help the explained run, whatever it does to others. */
+static enum level rate_against_limit(const struct sums *sums, const struct fix_result *judgement,
+                                     const struct score *before, const struct score *after)
+{
+    if (!after->decided || !is_clear_gain(before, after) || sums->better <= 2 * sums->worse)
+        return LEVEL_SAME;
+    if (after->reading.meets && (!judgement->pairs || sums->meet_limit * 2 > judgement->pairs))
+        return LEVEL_GONE;
+    return is_at_most_percent(sums->amount, 85) ? LEVEL_LOWER : LEVEL_SAME;
+}
+
 /* Returns true if a shorter time without a partition leader is a real gain. A partition with a
  * leader may still refuse writes, and a longer timeout keeps a leader that nobody reaches. So the
  * clients' wait must fall. If the fix ends the outage, the clients may be waiting for something
@@ -157,6 +176,8 @@ static bool faults_miss_leader(const struct score *const scores[2], const struct
 
 static bool shows_problem(const struct goal *goal, const struct score *score)
 {
+    if (goal->gauge == GAUGE_LIMIT)
+        return !score->reading.meets;
     return goal->harm == HARM_COUNT || goal->gauge == GAUGE_COUNT
                ? score->amount > 0
                : harms_have(score->harms, goal->harm);
@@ -169,9 +190,8 @@ static void add_pair_to_sign_test(struct fix_result *judgement, const struct goa
 {
     if (!shows_problem(goal, before) && !shows_problem(goal, after))
         return;
-    bool wins = falls_by_a_tenth(before->amount, after->amount);
-    bool loses = falls_by_a_tenth(after->amount, before->amount);
-    bool ties = !wins && !loses && goal->harm == HARM_COUNT;
+    bool wins = is_clear_gain(before, after), loses = is_clear_gain(after, before);
+    bool ties = !wins && !loses && goal->harm == HARM_COUNT && goal->gauge != GAUGE_LIMIT;
     judgement->pairs++;
     judgement->harmed += shows_problem(goal, before);
     judgement->wins += wins || (ties && after->changes < before->changes);
@@ -193,9 +213,39 @@ struct score comparable_baseline(const struct goal *goal, const struct score *be
     /* Without this harm, a run's amount is its longest wait. That may be a different wait than the
      * harm, so compare it with the longest wait of the run without the fix. */
     struct score baseline = *before;
-    if (goal->harm == HARM_client_outage && !harms_have(after->harms, goal->harm))
+    if (goal->gauge == GAUGE_LENGTH && goal->harm == HARM_client_outage &&
+        !harms_have(after->harms, goal->harm))
         baseline.amount = max_u64(before->amount, before->wait_ns);
     return baseline;
+}
+
+/* Returns the reading of a trial whose amount is the median. */
+static struct reading median_reading(const struct trial_variant *variant, const struct sums *sums,
+                                     uint32_t count, uint64_t median)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (variant->scores[sums->trials[i]].amount == median)
+            return variant->scores[sums->trials[i]].reading;
+    return (struct reading){0};
+}
+
+/* Sets the harms that the fix leaves and adds. One that it adds to the explained run counts however
+ * rare it is, because the advice shows that run. */
+static void find_harms_left_and_added(struct fix_result *judgement, const struct sums *sums,
+                                      const struct score *before, const struct score *after)
+{
+    uint32_t added_here = after->harms & ~harms_without_fix(before, after);
+    for (enum harm_id id = HARM_COUNT; id-- > 0;) {
+        /* The totals hide a harm that the fix only moves to the runs that had none. */
+        bool moved = sums->spoiled[id] > 1 && sums->spoiled[id] * 2 > sums->harmless;
+        if (moved || is_more_frequent(id, sums->harmed[0][id], sums->harmed[1][id], sums->runs))
+            judgement->added = id;
+        judgement->left = sums->harmed[1][id] * 2 > sums->runs ? id : judgement->left;
+    }
+    if (judgement->added == HARM_COUNT && added_here) {
+        judgement->added = harms_first_in_table(added_here);
+        judgement->adds_only_here = true;
+    }
 }
 
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
@@ -206,6 +256,8 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     struct fix_result judgement = {.left = HARM_COUNT, .added = HARM_COUNT};
     struct sums sums = {0};
     uint32_t count = before->tried < after->tried ? before->tried : after->tried, unlike = 0;
+    if (!count)
+        return (struct fix_result){LEVEL_SAME, .left = HARM_COUNT, .added = HARM_COUNT};
     for (uint32_t i = 0; i < count; i++) {
         const struct score baseline =
             comparable_baseline(goal, &before->scores[i], &after->scores[i]);
@@ -234,7 +286,9 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
         if (i == 0 || !counts || (!scores[0]->amount && !scores[1]->amount))
             continue;
         add_pair_to_sign_test(&judgement, goal, scores[0], scores[1]);
+        sums.meet_limit += scores[1]->reading.meets && !scores[0]->reading.meets;
         judgement.better += scores[1]->amount < scores[0]->amount;
+        sums.trials[judgement.seeds] = i;
         sums.json_sizes[0][judgement.seeds] = scores[0]->json_size;
         sums.json_sizes[1][judgement.seeds] = scores[1]->json_size;
         sums.amounts[0][judgement.seeds] = problem_size_to_show(goal, scores[0]);
@@ -244,14 +298,13 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     judgement.json_median_before = lower_median(sums.json_sizes[0], judgement.seeds);
     judgement.json_median = lower_median(sums.json_sizes[1], judgement.seeds);
     judgement.median = lower_median(sums.amounts[1], judgement.seeds);
-    for (enum harm_id id = HARM_COUNT; id-- > 0;) {
-        /* The totals hide a harm that the fix only moves to the runs that had none. */
-        bool moved = sums.spoiled[id] > 1 && sums.spoiled[id] * 2 > sums.harmless;
-        if (moved || is_more_frequent(id, sums.harmed[0][id], sums.harmed[1][id], sums.runs))
-            judgement.added = id;
-        judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
-    }
-    judgement.level = rate_remaining_harm(&sums, goal, &judgement);
+    judgement.median_reading_before =
+        median_reading(before, &sums, judgement.seeds, judgement.median_before);
+    judgement.median_reading = median_reading(after, &sums, judgement.seeds, judgement.median);
+    find_harms_left_and_added(&judgement, &sums, before->scores, after->scores);
+    judgement.level = goal->gauge == GAUGE_LIMIT
+                          ? rate_against_limit(&sums, &judgement, before->scores, after->scores)
+                          : rate_remaining_harm(&sums, goal, &judgement);
     if ((sums.runs - unlike) * 2 < count ||
         (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
@@ -261,8 +314,16 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     if (goal->harm == HARM_no_leader && fix->traits & TIMERS && judgement.level == LEVEL_LOWER &&
         judgement.left != HARM_COUNT)
         judgement.level = LEVEL_SAME;
-    if (fix->only_mitigates && judgement.level == LEVEL_GONE)
+    if (fix->only_mitigates && judgement.level == LEVEL_GONE && goal->gauge != GAUGE_LIMIT)
         judgement.level = LEVEL_LOWER;
+    if (goal->gauge == GAUGE_LIMIT && judgement.level != LEVEL_GONE)
+        judgement.remaining =
+            1 + (uint32_t)min_u64(10, (after->scores->amount + before->scores->amount / 20) /
+                                          (before->scores->amount / 10 + 1));
+    judgement.keeps_data_offline = goal->harm == HARM_data_lost && judgement.level == LEVEL_SAME &&
+                                   !judgement.other_faults &&
+                                   after->scores->destroyed < before->scores->destroyed &&
+                                   is_at_most_percent(sums.destroyed, 10);
     return judgement;
 }
 
@@ -278,8 +339,12 @@ int compare_fixes_by_rank(const void *one, const void *other)
     const struct fix *a = one, *b = other;
     if (a->helps != b->helps)
         return b->helps - a->helps;
+    if ((a->traits ^ b->traits) & HINDSIGHT)
+        return a->traits & HINDSIGHT ? 1 : -1;
     if ((a->effort == EFFORT_RISKY) != (b->effort == EFFORT_RISKY))
         return a->effort == EFFORT_RISKY ? 1 : -1;
+    if (a->judgement.remaining != b->judgement.remaining)
+        return (int)a->judgement.remaining - (int)b->judgement.remaining;
     if (!a->still_misses.count != !b->still_misses.count)
         return a->still_misses.count ? 1 : -1;
     if (a->judgement.level != b->judgement.level)

@@ -16,8 +16,27 @@ static bool is_harmless_in_all_runs(const struct trial_variant *variant)
     return true;
 }
 
+void add_necessary_cause(struct advice *advice, struct cause_removal removal)
+{
+    strs_add(&advice->necessary, removal.name);
+    advice->removals = str_scope_grow(advice->removals, advice->removal_count, sizeof removal);
+    advice->removals[advice->removal_count++] = removal;
+}
+
+/* Returns true if a run of this seed has the explained run's problem, and two thirds of its size.
+ */
+static bool reproduces_problem(const struct advice *advice, const struct score *score)
+{
+    const struct goal *goal = &advice->trials.goal;
+    const struct score *before = advice->before.scores;
+    bool has_problem = goal->gauge == GAUGE_LIMIT
+                           ? !score->reading.meets
+                           : goal->harm == HARM_COUNT || harms_have(score->harms, goal->harm);
+    return has_problem && score->amount >= before->amount - before->amount / 3;
+}
+
 /* Reruns the scenario with one fault or one of its target nodes left out, as `variant` says.
- * Returns true if the harm disappears. */
+ * Returns true if the harm disappears, or if the run no longer reproduces its missed limit. */
 static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant *variant,
                                     uint64_t budget)
 {
@@ -25,12 +44,17 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
     const struct fix fix = {.variant = *variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
     advice->partly_known |= !fix.variant.scores->decided;
     struct fix_result judgement = judge_fix(&advice->trials, &advice->before, &fix);
+    /* A limit is missed by one run, often in one wait. So other seeds need only show that the gain
+     * is more than a change of random numbers. */
+    if (advice->trials.goal.gauge == GAUGE_LIMIT)
+        return fix.variant.scores->decided && !reproduces_problem(advice, fix.variant.scores) &&
+               (judgement.level != LEVEL_SAME || judgement.wins >= judgement.losses);
     /* The harm does not count as gone while a more serious harm remains, because the serious harm
      * may only be hiding the lesser one. */
     bool is_gone = judgement.level == LEVEL_GONE ||
                    (judgement.level == LEVEL_LOWER && advice->trials.goal.harm != HARM_COUNT &&
                     is_harmless_in_all_runs(&fix.variant));
-    return is_gone && judgement.left >= advice->trials.goal.harm &&
+    return is_gone && judgement.left >= advice->trials.worst_harm.harm &&
            fix.variant.scores[0].amount < advice->before.scores[0].amount;
 }
 
@@ -80,9 +104,9 @@ static void propose_undoing_cause(struct advice *advice, const struct item *entr
     fix->undone = name_hash(entry->id);
 }
 
-/* Adds the fault's name to `causes`, and proposes to undo it. */
-static void name_as_cause(const struct explain *explain, struct advice *advice,
-                          const struct deed *fault, const char *note, struct strs *causes)
+/* Returns the fault's name, and proposes to undo it. */
+static const char *name_as_cause(const struct explain *explain, struct advice *advice,
+                                 const struct deed *fault, const char *note)
 {
     const struct item *entry = &advice->scenario.items[fault->item];
     struct explain naming = *explain;
@@ -94,14 +118,21 @@ static void name_as_cause(const struct explain *explain, struct advice *advice,
                                               : "the %s of one node after another (%s%s)",
                                  fault_noun(fault), entry_place(explain, fault->item), note)
                            : fault_with_note_text(&naming, fault, note);
-    strs_add(causes, name);
     propose_undoing_cause(advice, entry, name);
+    return name;
 }
+
+/* A timeline entry's first fault, and the reruns without that entry. */
+struct left_out {
+    const struct deed *fault;
+    struct trial_variant variant;
+};
 
 /* Lists the fault as a cause of the harm, and says which of its target nodes matter most. */
 static void add_necessary_fault(const struct explain *explain, struct advice *advice,
-                                const struct deed *fault, uint64_t budget)
+                                const struct left_out *needed, uint64_t budget)
 {
+    const struct deed *fault = needed->fault;
     const struct raft_set nodes = necessary_nodes(advice, fault, budget);
     uint32_t count = raft_set_count(&nodes);
     /* For a safety violation, do not say which nodes matter most. The run stops at the first
@@ -110,16 +141,10 @@ static void add_necessary_fault(const struct explain *explain, struct advice *ad
                        count > 0 && count != raft_set_count(&fault->hit);
     const char *note = IF(names_nodes, "; %s %s most", names_text(explain, &nodes),
                           count == 1 ? "matters" : "matter");
-    name_as_cause(explain, advice, fault, note, &advice->necessary);
-}
-
-/* Returns true if a run of this seed has the explained run's harm, and two thirds of its size. */
-static bool reproduces_problem(const struct advice *advice, const struct score *score)
-{
-    const struct goal *goal = &advice->trials.goal;
-    const struct score *before = advice->before.scores;
-    return (goal->harm == HARM_COUNT || harms_have(score->harms, goal->harm)) &&
-           score->amount >= before->amount - before->amount / 3;
+    const char *entry =
+        timeline_entry_path(&advice->scenario, &advice->scenario.items[fault->item]);
+    add_necessary_cause(advice, (struct cause_removal){name_as_cause(explain, advice, fault, note),
+                                                       entry, needed->variant});
 }
 
 /* Returns true if the `kept` faults alone do clearly less harm. Most other seeds must agree,
@@ -203,11 +228,38 @@ static void find_sufficient_faults(const struct explain *explain, struct advice 
         if (!alone.scores->decided || !reproduces_problem(advice, alone.scores))
             continue;
         is_sufficient[(*others)->item] = true;
-        name_as_cause(explain, advice, *others, "", &advice->sufficient);
+        strs_add(&advice->sufficient, name_as_cause(explain, advice, *others, ""));
     }
     advice->needs_several = all_tested && !*others && !advice->sufficient.count;
     propose_undoing_sufficient_faults(advice, is_sufficient);
     free(is_sufficient);
+}
+
+/* Returns true if the explained seed misses the limit with only this fault, or with none if NULL.
+ */
+static bool misses_limit_with_only(struct advice *advice, const struct deed *fault)
+{
+    bool *kept = allocate(advice->scenario.item_count, sizeof *kept);
+    struct trial_variant alone = {.without = WITHOUT_ANY_FAULT, .kept = kept};
+    if (fault)
+        kept[fault->item] = true;
+    trials_run(&advice->trials, &alone, 1);
+    free(kept);
+    return alone.scores->decided && !alone.scores->reading.meets;
+}
+
+/* Names the `others` that are no cause of the measured value, but would miss the limit too. */
+static void find_faults_that_also_miss_limit(const struct explain *explain, struct advice *advice,
+                                             const struct deed *const *others, uint64_t budget)
+{
+    bool is_missed_without_cause = false;
+    for (size_t i = 0; i < advice->removal_count; i++)
+        is_missed_without_cause |= !advice->removals[i].variant.scores->reading.meets;
+    if (!is_missed_without_cause || misses_limit_with_only(advice, NULL))
+        return;
+    for (; *others && advice->trials.spent < budget; others++)
+        if (misses_limit_with_only(advice, *others))
+            strs_add(&advice->also_enough, name_as_cause(explain, advice, *others, ""));
 }
 
 /* Tests whether the harm disappears without any faults. */
@@ -218,9 +270,14 @@ static void rerun_without_faults(struct advice *advice, bool any_fault)
     if (any_fault)
         trials_run(&advice->trials, &fault_free.variant, advice->before.tried);
     enum level level = judge_fix(&advice->trials, &advice->before, &fault_free).level;
-    advice->needs_faults = !advice->partly_known && level == LEVEL_GONE;
+    bool is_gone =
+        advice->trials.goal.gauge == GAUGE_LIMIT
+            ? level != LEVEL_SAME && !reproduces_problem(advice, fault_free.variant.scores)
+            : level == LEVEL_GONE;
+    advice->needs_faults = !advice->partly_known && is_gone;
     advice->needs_no_fault =
-        !any_fault || (level == LEVEL_SAME && fault_free.variant.scores[0].amount > 0);
+        !any_fault || (level == LEVEL_SAME && fault_free.variant.scores->amount > 0 &&
+                       !fault_free.variant.scores->reading.meets);
 }
 
 void find_necessary_faults(const struct explain *explain, struct advice *advice,
@@ -232,7 +289,7 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
     bool *kept = allocate(scenario->item_count, sizeof *kept);
     bool *aggravates = allocate(scenario->item_count, sizeof *aggravates); /* of `others` */
     const struct deed **others = allocate(scenario->item_count + 1, sizeof(const struct deed *));
-    const struct deed **needed = allocate(scenario->item_count, sizeof(const struct deed *));
+    struct left_out *needed = allocate(scenario->item_count, sizeof *needed);
     uint32_t other_count = 0, needed_count = 0;
     const struct episode *outages; /* outages[0] is the startup election */
     measures_episodes(run->measures, &outages);
@@ -251,7 +308,7 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
         seen[fault->item] = any_fault = true;
         struct trial_variant without = {.without = fault->item + 1};
         if (is_harm_gone_in_variant(advice, &without, budget)) {
-            needed[needed_count++] = fault;
+            needed[needed_count++] = (struct left_out){fault, without};
         } else if (!is_setup_entry(entry) && fault->action != entry->action->as_repair) {
             kept[fault->item] = false;
             aggravates[other_count] = shortens_wait(advice, &without);
@@ -259,13 +316,13 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
         }
     }
     for (uint32_t i = 0, left = needed_count; i < needed_count; i++) {
-        if (other_count && left > 1 && is_harm_the_same_without(advice, kept, needed[i]->item)) {
-            kept[needed[i]->item] = false;
-            strs_add(&advice->incidental,
-                     timeline_entry_path(scenario, &scenario->items[needed[i]->item]));
+        uint32_t item = needed[i].fault->item;
+        if (other_count && left > 1 && is_harm_the_same_without(advice, kept, item)) {
+            kept[item] = false;
+            strs_add(&advice->incidental, timeline_entry_path(scenario, &scenario->items[item]));
             left--;
         } else {
-            add_necessary_fault(explain, advice, needed[i], budget);
+            add_necessary_fault(explain, advice, &needed[i], budget);
         }
     }
     if (!advice->necessary.count)
@@ -273,14 +330,16 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
     if (other_count && !advice->is_ordinary_failover && !advice->partly_known) {
         if (advice->necessary.count ? are_too_few_faults(advice, kept) : advice->needs_faults)
             find_sufficient_faults(explain, advice, kept, others, 2 * budget);
+        else if (advice->trials.goal.gauge == GAUGE_LIMIT)
+            find_faults_that_also_miss_limit(explain, advice, others, 2 * budget);
         else
             for (uint32_t i = 0; advice->necessary.count && i < other_count; i++)
                 if (aggravates[i])
-                    name_as_cause(explain, advice, others[i], "", &advice->aggravating);
+                    strs_add(&advice->aggravating, name_as_cause(explain, advice, others[i], ""));
     }
     free(aggravates);
     free(seen);
     free(kept);
     free((void *)others);
-    free((void *)needed);
+    free(needed);
 }

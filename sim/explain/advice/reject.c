@@ -32,9 +32,13 @@ bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
     for (size_t i = 0; i < fixes->count; i++) {
         const struct fix *other = &fixes->items[i];
         bool shares = fixes_share_a_kind(fix, other);
-        bool does_as_much = !other->second && is_safe_improvement(&other->judgement) &&
+        struct fix_result alone = other->judgement;
+        if (alone.added == fix->judgement.added) /* the pair is no safer */
+            alone.added = HARM_COUNT;
+        bool does_as_much = !other->second && is_safe_improvement(&alone) &&
                             other->judgement.level <= fix->judgement.level &&
-                            other->judgement.left >= fix->judgement.left;
+                            other->judgement.left >= fix->judgement.left &&
+                            other->judgement.remaining <= fix->judgement.remaining + 1;
         if (other != fix && (fix->second || !other->second) &&
             ((shares && (other->helps || (fix->second && does_as_much))) ||
              (other->helps && other->lengthens && fix->lengthens)))

@@ -10,6 +10,7 @@
 #include "sim/explain/advice/reject.h"
 #include "sim/explain/end_state.h"
 #include "sim/explain/long_wait.h"
+#include "sim/explain/subject.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 #include "sim/study/batch/batch.h"
@@ -27,8 +28,9 @@ enum { SCREENING_TRIALS = 4, FIRSTS_MAX = 4 };
 struct search {
     const struct explain *explain;
     struct advice *advice;
-    struct run *run;         /* a rerun on the original seed; its memory is reused */
-    uint64_t budget;         /* the number of events that all reruns together may simulate */
+    struct run *run; /* a rerun on the original seed; its memory is reused */
+    uint64_t budget; /* the number of events that all reruns together may simulate */
+    struct subject subject;
     struct goal goal;        /* what the explanation reports about the original run */
     uint64_t staging_events; /* spent on choosing the run that the advice is about */
     /* without a fix, once they are needed: of the user's scenario, and of advice->scenario */
@@ -109,10 +111,14 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
     return true;
 }
 
-/* Returns true if `run` has the same most serious harm and the same quantity to reduce as the
- * user's original run, and is worse than a normal failover. */
+/* Returns true if `run` misses the same limit as the user's original run. For any other goal, it
+ * must have the same harm and quantity to reduce, and be worse than a normal failover. */
 static bool reproduces_original_problem(const struct run *run, const struct goal *original)
 {
+    if (original->gauge == GAUGE_LIMIT) {
+        const struct reading reading = read_limited_measure(run, &original->limit);
+        return reading.is_measured && !reading.meets;
+    }
     struct goal goal = goal_of(run, original->gauge);
     return goal.harm == original->harm && goal.gauge == original->gauge &&
            !score_of(run, &goal).ordinary;
@@ -149,25 +155,20 @@ static bool try_basing_advice_on_beginning(struct search *search)
     const struct run *original = search->explain->run;
     const struct service_wait *wait = longest_unexplained_wait(original);
     struct trial_variant shorter = {0};
-    if (make_shortened_variant(search, 0, TIMEOUTS, &shorter))
+    uint64_t least_ns = search->goal.gauge == GAUGE_LIMIT ? search->subject.part.time.to_ns : 0;
+    if (make_shortened_variant(search, least_ns, TIMEOUTS, &shorter))
         return try_basing_advice_on(search, shorter, reproduces_original_problem);
     if (!wait || run_cost(original) < search->budget / RUNS_OF_MINIMAL_SEARCH ||
-        !make_shortened_variant(search, wait->to_ns, FEW_TIMEOUTS, &shorter) ||
+        !make_shortened_variant(search, max_u64(least_ns, wait->to_ns), FEW_TIMEOUTS, &shorter) ||
         !try_basing_advice_on(search, shorter, reproduces_original_problem))
         return false;
     search->budget /= 2;
     return true;
 }
 
-/* Returns true if this one run has a value beyond the limit of one of the scenario's objectives. */
-static bool exceeds_objective_limit(const struct run *run)
-{
-    const struct objective_answers answers = run_objectives(run);
-    return objectives_find_beyond_limit(&answers) != NULL;
-}
-
 /* Chooses the run that the advice is about. Takes the first of these that applies:
  * - the beginning of a long run, if that reproduces the problem;
+ * - the user's original run, if it misses a limit;
  * - the run with a waiting client added, if the original has no harm and that reveals a problem;
  * - a long run without faults, if that changes leaders repeatedly while the original was normal;
  * - the user's original run.
@@ -180,13 +181,14 @@ static bool choose_run_to_advise_on(struct search *search)
     enum advised_run *subject = &search->advice->subject;
     if (goal.gauge != GAUGE_NOTHING && try_basing_advice_on_beginning(search))
         *subject = ADVISED_BEGINNING;
+    else if (goal.gauge == GAUGE_LIMIT)
+        *subject = ADVISED_ORIGINAL;
     else if (goal.harm == HARM_COUNT && original->scenario->duration_given &&
              run_cost(original) < search->budget / RUNS_LEAST &&
              add_waiting_client(original->scenario, &probe) &&
              try_basing_advice_on(search, probe, shows_worse_problem))
         *subject = ADVISED_CLIENT_ADDED;
-    else if (score_of(original, &goal).ordinary && !exceeds_objective_limit(original) &&
-             make_fault_free_variant(search, &fault_free) &&
+    else if (score_of(original, &goal).ordinary && make_fault_free_variant(search, &fault_free) &&
              try_basing_advice_on(search, fault_free, changes_leader_repeatedly))
         *subject = ADVISED_FAULT_FREE;
     return *subject != ADVISED_ORIGINAL ||
@@ -196,7 +198,8 @@ static bool choose_run_to_advise_on(struct search *search)
 /* Decides on how many seeds a fix is rerun at most:
  * twice as many for a safety violation, where the faults are also shifted in time. Then runs the
  * first few seeds without any fix, as the baseline for comparisons. */
-static void plan_reruns_and_run_baseline(struct search *search, struct goal goal)
+static void plan_reruns_and_run_baseline(struct search *search, struct goal goal,
+                                         enum gauge harmless)
 {
     enum { EVENTS_TIMES = 6, FIXES_EXPECTED = 40 };
     struct advice *advice = search->advice;
@@ -210,7 +213,10 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
                         run->seed,
                         .jobs = (uint32_t)search->explain->options->jobs,
                         .explained = search->explain->cluster,
+                        .worst_harm = goal_of(run, harmless),
                         .event_limit = max_u64(run_cost(run) * EVENTS_TIMES, search->budget / 10)};
+    if (trials->worst_harm.gauge == GAUGE_NOTHING)
+        trials->worst_harm = goal;
     bool broken = trials->goal.harm == HARM_safety;
     uint64_t events = run_cost(run) + 1;
     search->budget = max_u64(search->budget, RUNS_LEAST * events);
@@ -220,14 +226,18 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
     bool staged = fault_find(run->cluster, (struct fault_query){timespan_until(outages[0].end_ns),
                                                                 .effects = EFFECT(FORCES_CAMPAIGN) |
                                                                            EFFECT(SETS_TIMEOUT)});
-    if (!broken && !staged && !trials->goal.with_start && advice->scenario.item_count)
+    /* A limit holds for the user's own runs, in which any node may lead first. */
+    if (!broken && !staged && !goal.with_start && goal.gauge != GAUGE_LIMIT &&
+        advice->scenario.item_count)
         trials->first_leader = outages[0].leader;
     uint64_t affordable =
         search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
     trials_run(trials, &advice->before,
                (uint32_t)min_u64(min_u64(trials->count, SCREENING_TRIALS), max_u64(affordable, 1)));
     /* A trial's actions are optional, so it may stop waiting for an endless outage sooner. */
-    advice->before.scores->client_wait_ns = score_of(run, &goal).client_wait_ns;
+    const struct score own = score_of(run, &goal);
+    advice->before.scores->client_wait_ns = own.client_wait_ns;
+    advice->before.scores->reading = own.reading;
 }
 
 /* ---- screening ---- */
@@ -248,15 +258,20 @@ static bool changes_only_incidental_faults(const struct advice *advice, const st
 /* Returns true if the fix is not worth a rerun. Only a harm justifies giving up a
  * protection, and an ordinary failover is no reason to remove its fault or a server. Shorter
  * timeouts are skipped if they are risky, or if a running leader was already deposed with the
- * current ones. */
+ * current ones. The fixes of a pair have passed the first of these tests on their own. */
 static bool should_skip_fix(struct advice *advice, const struct fix *fix)
 {
     return (advice->trials.goal.harm == HARM_COUNT && fix->effort == EFFORT_RISKY) ||
            (advice->is_ordinary_failover && fix->traits & (REMOVES_FAULTS | LOSES_SERVER) &&
             !fix->condition) ||
            changes_only_incidental_faults(advice, fix) ||
-           shortens_timeout_too_much(advice, fix, true) ||
+           (!fix->second && shortens_timeout_too_much(advice, fix, true)) ||
            (fix->shortens && advice->before.scores[0].deposed);
+}
+
+static void sort_by_rank(struct fixes *fixes)
+{
+    stable_sort(fixes->items, fixes->count, sizeof *fixes->items, compare_fixes_by_rank);
 }
 
 /* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Stops
@@ -282,28 +297,57 @@ static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, u
         *fix_add(&advice->fixes, fix->kind) = *fix;
     }
     free((void *)variants);
-    stable_sort(advice->fixes.items, advice->fixes.count, sizeof(struct fix),
-                compare_fixes_by_rank);
+    sort_by_rank(&advice->fixes);
 }
 
-/* Returns true if the fix ends every harm and is easy enough for an operator to apply. */
-static bool is_complete_and_easy_fix(const struct fix *fix)
+/* Returns true if the fix ends every harm and is easy enough for an operator to apply. A missed
+ * limit must be met with the faults in place. */
+static bool is_complete_and_easy_fix(const struct goal *goal, const struct fix *fix)
 {
+    uint32_t excluded = HINDSIGHT | (goal->gauge == GAUGE_LIMIT ? REMOVES_FAULTS : 0);
     return is_safe_improvement(&fix->judgement) && fix->judgement.level == LEVEL_GONE &&
-           fix->judgement.left == HARM_COUNT && fix->effort <= EFFORT_SHAPE;
+           fix->judgement.left == HARM_COUNT && fix->effort <= EFFORT_SHAPE &&
+           !(fix->traits & excluded);
+}
+
+/* Returns true if screening has run the fix on its own, so that no veto skipped it. */
+static bool was_tried_alone(const struct advice *advice, const struct fix *fix)
+{
+    for (size_t i = 0; i < advice->fixes.count; i++)
+        if (variant_equals(&advice->fixes.items[i].variant, &fix->variant))
+            return true;
+    return false;
 }
 
 /* Returns true if `fix` may be combined with `first`. There are two cases:
  * - `fix` removes faults. It must be more than a mitigation, and `first` must be another removal of
  *   faults that helps on its own. Such a pair covers a problem with two sources, such as slow disks
  *   and packet loss.
- * - Any other fix must be easy to apply and must not shorten a timeout. */
-static bool may_be_paired(const struct fix *fix, const struct fix *first)
+ * - Any other fix must be easy to apply. Only a missed limit justifies a shorter timeout in a pair,
+ *   such as Kafka's session timeout with the clients' request timeout. */
+static bool may_be_paired(const struct advice *advice, const struct fix *fix,
+                          const struct fix *first)
 {
+    if (fix->traits & HINDSIGHT)
+        return false;
     if (fix->traits & REMOVES_FAULTS)
         return first->traits & REMOVES_FAULTS && is_safe_improvement(&first->judgement) &&
                !fix->only_mitigates;
-    return fix->effort <= EFFORT_SHAPE && !fix->shortens;
+    if (fix->shortens || fix->effort == EFFORT_SHORTER)
+        return advice->trials.goal.gauge == GAUGE_LIMIT && was_tried_alone(advice, fix);
+    return fix->effort <= EFFORT_SHAPE;
+}
+
+static bool has_reversed_pair(const struct fixes *pairs, const struct fix *first,
+                              const struct fix *second)
+{
+    struct trial_variant reversed = {0};
+    variant_append_changes(&reversed, &second->variant);
+    variant_append_changes(&reversed, &first->variant);
+    for (size_t i = 0; i < pairs->count; i++)
+        if (variant_equals(&pairs->items[i].variant, &reversed))
+            return true;
+    return false;
 }
 
 /* Applies `first`, lists the fixes for the resulting scenario, and pairs `first` with each suitable
@@ -318,14 +362,17 @@ static void list_fix_combinations(struct search *search, const struct fix *first
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
         advice->trials.spent += run_cost(search->run);
-        const struct goal left = goal_of(search->run, advice->trials.goal.gauge);
+        struct goal left = goal_of(search->run, advice->trials.goal.gauge);
+        left.limit = advice->trials.goal.limit;
         seconds = list_candidate_fixes(search->run, &left);
     }
     for (size_t i = 0; i < seconds.count; i++)
-        if (may_be_paired(&seconds.items[i], first) &&
+        if (may_be_paired(advice, &seconds.items[i], first) &&
             !is_same_kind_of_fix(&seconds.items[i], first) &&
-            !fixes_set_same_key(first, &seconds.items[i]))
-            fix_add_pair(pairs, first, &seconds.items[i]);
+            !fixes_set_same_key(first, &seconds.items[i]) &&
+            !has_reversed_pair(pairs, first, &seconds.items[i]))
+            fix_add_pair(pairs, first, &seconds.items[i])->variant.rival =
+                is_safe_improvement(&first->judgement) ? first->variant.scores : NULL;
     scenario_close(&changed);
 }
 
@@ -336,16 +383,17 @@ static void try_fix_combinations(struct search *search)
     struct fixes pairs = {0};
     uint32_t firsts = 0, untried = advice->untried;
     for (size_t i = 0; i < advice->fixes.count; i++)
-        if (is_complete_and_easy_fix(&advice->fixes.items[i]))
+        if (is_complete_and_easy_fix(&advice->trials.goal, &advice->fixes.items[i]))
             return;
     for (size_t i = 0; i < advice->fixes.count && firsts < FIRSTS_MAX &&
                        advice->trials.spent < search->budget / 100 * PAIRS_SHARE;
          i++) {
         const struct fix *first = &advice->fixes.items[i];
         /* A second fix could look good just by cancelling the first one's damage. */
-        bool only_damages = advice->trials.goal.harm == HARM_COUNT &&
-                            first->variant.scores->amount > advice->before.scores->amount;
-        if (!may_be_paired(first, first) ||
+        bool only_damages =
+            (advice->trials.goal.harm == HARM_COUNT || advice->trials.goal.gauge == GAUGE_LIMIT) &&
+            first->variant.scores->amount > advice->before.scores->amount;
+        if (!may_be_paired(advice, first, first) ||
             ((first->traits & TIMERS || only_damages) && !is_safe_improvement(&first->judgement)))
             continue;
         list_fix_combinations(search, first, &pairs);
@@ -438,6 +486,7 @@ static double excess_over_limit(const struct objective_answer *answer)
 static bool worsens_objective(struct search *search, struct fix *fix)
 {
     const struct scenario *base = search->explain->run->scenario;
+    const struct missed_limit *limit = &search->goal.limit;
     struct objective_answers *before = search->objectives;
     struct scenario changed;
     if (!base->objectives.count)
@@ -456,6 +505,8 @@ static bool worsens_objective(struct search *search, struct fix *fix)
         const struct objective_answer *after = &answers.items[i];
         if (excess_over_limit(after) > excess_over_limit(&before->items[i]))
             fix->misses = str("%s (%s)", objective_name_text(after), after->value_text);
+        else if (excess_over_limit(after) >= 0 && limit->is_objective && i == limit->position)
+            fix->misses_limit_elsewhere = true;
         else if (excess_over_limit(after) >= 0)
             strs_add(&fix->still_misses, objective_name_text(after));
     }
@@ -507,6 +558,21 @@ static bool worsens_check(struct search *search, struct fix *fix)
     return fix->misses_check;
 }
 
+/* Puts the goal's limit first in fix->still_misses, if this run or another still misses it. */
+static void note_if_limit_is_still_missed(const struct goal *goal, struct fix *fix)
+{
+    bool meets_here = fix->variant.scores->reading.meets;
+    if (goal->gauge != GAUGE_LIMIT ||
+        (fix->judgement.level == LEVEL_GONE && !fix->misses_limit_elsewhere))
+        return;
+    const char *where = fix->judgement.level == LEVEL_GONE ? " in some runs" : " in many runs";
+    struct strs all = STRS(str("%s %s%s", str_escaped(goal->limit.check->text),
+                               goal->limit.bound->text, meets_here ? where : ""));
+    for (size_t i = 0; i < fix->still_misses.count; i++)
+        strs_add(&all, fix->still_misses.items[i]);
+    fix->still_misses = all;
+}
+
 /* A harm that a fix added on the first few seeds does not rule it out: that may be chance. */
 static bool is_worth_confirming(const struct fixes *fixes, const struct fix *fix)
 {
@@ -529,6 +595,15 @@ static void share_remaining_budget(struct search *search)
     trials->count = (uint32_t)min_u64(
         trials->count, max_u64(per_side / events, max_u64(TRIALS_LEAST, advice->before.tried)));
     advice->objective_seeds = max_u64(per_side / (run_cost(own) + 1), TRIALS_LEAST);
+}
+
+/* Withdraws the pairs that were confirmed before one of their fixes turned out to do as much. */
+static void withdraw_needless_pairs(struct fixes *fixes)
+{
+    for (struct fix *pair = fixes->items; pair < fixes->items + fixes->count; pair++)
+        for (const struct fix *one = fixes->items; one < pair; one++)
+            pair->helps &=
+                !(pair->second && !one->second && one->helps && fixes_share_a_kind(pair, one));
 }
 
 /* Reruns the promising fixes on all seeds, and sets fix->helps for those that are confirmed. Once
@@ -555,31 +630,67 @@ static void confirm_fixes(struct search *search)
         fix->helps = !fix->fatal_zone && !harms_routines(advice, fix) &&
                      !is_worse_across_seeds(advice, fix) && !worsens_objective(search, fix) &&
                      !worsens_check(search, fix);
-        has_fix[fix_group_of(fix)] |= fix->helps;
+        note_if_limit_is_still_missed(&trials->goal, fix);
+        has_fix[fix_group_of(fix)] |= is_advised(fix);
     }
     advice->objective_seeds = max_u64(search->objectives[0].runs, search->objectives[1].runs);
-    stable_sort(advice->fixes.items, advice->fixes.count, sizeof(struct fix),
-                compare_fixes_by_rank);
+    sort_by_rank(&advice->fixes);
+    withdraw_needless_pairs(&advice->fixes);
+    sort_by_rank(&advice->fixes);
 }
 
-/* Lists a permanent condition, such as slow disks, as a cause if removing it alone ends the harm,
- * whatever that costs. A different procedure or layout counts only if it is the best fix, because
- * there are many ways around one problem. */
+/* Returns true if only pairs of fixes meet the missed limit with the faults in place, and one of
+ * them includes this fix. */
+static bool completes_a_pair(const struct advice *advice, const struct fix *fix)
+{
+    bool completes = false;
+    for (size_t i = 0; advice->trials.goal.gauge == GAUGE_LIMIT && i < advice->fixes.count; i++) {
+        const struct fix *other = &advice->fixes.items[i];
+        if (other->judgement.level != LEVEL_GONE || other->traits & (REMOVES_FAULTS | HINDSIGHT))
+            continue;
+        if (!other->second)
+            return false;
+        completes |= includes_kind(other, fix->kind, fix->undone);
+    }
+    return completes;
+}
+
+/* Returns true if removing the fix's condition alone ends the problem, whatever that costs. For a
+ * missed limit, a gain is enough if a second fix completes it. */
+static bool is_condition_a_cause(const struct advice *advice, const struct fix *fix)
+{
+    if (!fix->condition || fix->second)
+        return false;
+    if (fix->judgement.keeps_data_offline)
+        return fix->effort == EFFORT_SETTING;
+    /* A different procedure or layout counts only if it is the best fix, because there are many
+     * ways around one problem. */
+    bool counts = fix->traits & REMOVES_FAULTS || fix->effort == EFFORT_SETTING ||
+                  (fix == advice->fixes.items && (fix->helps || fix->misses));
+    return counts && fix->works && !fix->only_mitigates &&
+           (fix->judgement.level == LEVEL_GONE || completes_a_pair(advice, fix));
+}
+
+static bool is_named_as_cause(const struct advice *advice, const char *condition)
+{
+    for (size_t i = 0; i < advice->necessary.count; i++)
+        if (strcmp(advice->necessary.items[i], condition) == 0)
+            return true;
+    return false;
+}
+
+/* Lists permanent conditions, such as slow disks, as causes. */
 static void add_conditions_as_causes(struct advice *advice)
 {
     for (size_t i = 0; i < advice->fixes.count; i++) {
         struct fix *fix = &advice->fixes.items[i];
-        bool is_best = i == 0 && (fix->helps || fix->misses);
-        bool is_cause = fix->works && fix->judgement.level == LEVEL_GONE && fix->condition &&
-                        !fix->second &&
-                        (is_best || fix->traits & REMOVES_FAULTS || fix->effort == EFFORT_SETTING);
-        if (!is_cause)
+        if (!is_condition_a_cause(advice, fix))
             continue;
         fix->undoes_cause = !advice->is_ordinary_failover; /* the text then names no cause */
         if (advice->needs_faults && !advice->necessary.count)
             strs_add(&advice->necessary, "the faults");
-        if (!strstr(strs_join(advice->necessary, "\n"), fix->condition))
-            strs_add(&advice->necessary, fix->condition);
+        if (!is_named_as_cause(advice, fix->condition))
+            add_necessary_cause(advice, (struct cause_removal){fix->condition, NULL, fix->variant});
     }
 }
 
@@ -636,10 +747,14 @@ static bool fails_only_once(const struct run *first, struct run *second)
 
 void advice_find(const struct explain *explain, struct advice *advice)
 {
-    struct search search = {explain, advice, run_new(), event_budget(explain),
-                            .goal = goal_of(explain->run, harmless_gauge(explain))};
-    struct goal goal = {0};
     const struct run *run = explain->run;
+    const struct subject subject = subject_to_explain(run);
+    const struct missed_limit limit = missed_limit_of(run, &subject);
+    enum gauge harmless = harmless_gauge(explain);
+    struct search search = {explain,   advice,
+                            run_new(), event_budget(explain),
+                            subject,   .goal = goal_of_subject(run, &subject, &limit, harmless)};
+    struct goal goal = {0};
     bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
                  run->cluster->stream->blamed.node;
     *advice =
@@ -656,17 +771,17 @@ void advice_find(const struct explain *explain, struct advice *advice)
         advice->buggy = "the nondeterminism of your code";
     else if (run_shows_library_bug(run))
         advice->buggy = advice->buggy ? advice->buggy : "your library";
-    else if (choose_run_to_advise_on(&search))
-        goal =
-            goal_of(search.run, advice->subject == ADVISED_CLIENT_ADDED ? GAUGE_WAIT
-                                : advice->subject == ADVISED_FAULT_FREE ? GAUGE_LEADERLESS
-                                                                        : harmless_gauge(explain));
+    else if (choose_run_to_advise_on(&search)) {
+        harmless = advice->subject == ADVISED_CLIENT_ADDED ? GAUGE_WAIT
+                   : advice->subject == ADVISED_FAULT_FREE ? GAUGE_LEADERLESS
+                                                           : harmless;
+        goal = goal_of_subject(search.run, &subject, &limit, harmless);
+    }
     if (goal.gauge != GAUGE_NOTHING) {
-        plan_reruns_and_run_baseline(&search, goal);
+        plan_reruns_and_run_baseline(&search, goal, harmless);
         const struct score *before = advice->before.scores;
         advice->is_ordinary_failover = search.goal.harm == HARM_COUNT && before->ordinary &&
-                                       before->decided && !before->missed &&
-                                       !exceeds_objective_limit(run);
+                                       before->decided && !before->missed && !limit.check;
         find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {

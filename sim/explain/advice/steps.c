@@ -6,6 +6,7 @@
 #include "sim/base/quantity.h"
 #include "sim/cluster/sets.h"
 #include "sim/explain/advice/fix.h"
+#include "sim/explain/cause.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
@@ -157,16 +158,11 @@ static bool is_planned_operation(const struct fixes *fixes, const struct deed *o
     return action_does(operation->action, EFFECTS_OF_STEPS) || action_restarts(operation->action);
 }
 
-/* If the crash may have been an accident, prefixes the advice with "If the downtime was planned".
- * Also clears fix->condition, so that the operator's procedure is not listed as a cause. */
+/* Marks a fix that changes a crash as if it were planned, although it may have been an accident. */
 static void add_caveat_for_possible_accident(const struct fixes *fixes, struct fix *fix,
                                              const struct deed *operation)
 {
-    const char *does = fix->kind->does;
-    if (!may_be_accident(fixes, operation))
-        return;
-    fix->does = str("If the downtime was planned, %c%s", *does - 'A' + 'a', does + 1);
-    fix->condition = NULL;
+    fix->assumes_plan |= may_be_accident(fixes, operation);
 }
 
 /* ---- planned stops ---- */
@@ -244,6 +240,10 @@ static void reassign_from_retiring_brokers(const struct fixes *fixes,
     schedule->moved = true;
     schedule->free_ns += 2 * schedule->wait_ns;
     schedule->fix->own = "kafka-reassign-partitions.sh";
+    schedule->fix->does =
+        "Move the replicas off brokers before you retire them, and take down one broker or zone at "
+        "a time: remove each voter from the quorum first";
+    schedule->fix->condition = "brokers that are retired while they still have replicas";
 }
 
 /* Adds the timeline entries that must come before node `id` is stopped for good: moving its
@@ -489,16 +489,11 @@ static void propose_one_server_at_a_time(struct fixes *fixes)
         "Retire servers one at a time, and remove each from the cluster first: a removed server no "
         "longer counts towards the quorum",
         .condition = "servers that are retired while they are still members"};
-    static const struct fix_kind emptied = {
-        EFFORT_STEP, KEEPS_DATA | MOVES_LEADER,
-        "Move the replicas off brokers before you retire them, and take down one broker or zone at "
-        "a time: remove each voter from the quorum first",
-        .condition = "brokers that are retired while they still have replicas"};
     const struct scenario *scenario = fixes->scenario;
     const struct fix_kind *slower = scenario->elector ? &in_sync : &in_turn;
     for (uint64_t times = 1; times <= 6; times += 5) {
         uint64_t wait_ns = times * settling_ns(scenario);
-        propose_spaced_out_steps(fixes, scenario->elector ? &emptied : &retired,
+        propose_spaced_out_steps(fixes, &retired,
                                  (struct step_schedule){.wait_ns = wait_ns, .retires = true});
         propose_spaced_out_steps(fixes, slower, (struct step_schedule){.wait_ns = wait_ns});
     }
@@ -628,6 +623,12 @@ static void propose_starting_intact_nodes_first(struct fixes *fixes)
 
 /* ---- transfers ---- */
 
+static bool can_transfer_leadership(const struct fixes *fixes)
+{
+    return real_system_commands(fixes).hand_over ||
+           system_allows_any_option(fixes->scenario->preset);
+}
+
 /* Returns the target of a transfer before `operation`: the healthy voters that it spares. On
  * another seed, a random follower could be the very node that the operation hits. */
 static const char *successors_json(const struct fixes *fixes, const struct deed *operation)
@@ -654,8 +655,7 @@ static void propose_transfer_first(struct fixes *fixes, bool stalls)
     uint64_t effect = stalls ? EFFECT(STALLS_APPLY) : EFFECT(REMOVES_MEMBER);
     uint64_t lead_ns = min_u64(min_election_timeout_ns(fixes->options), NS_PER_S);
     uint32_t count = measures_episodes(fixes->run->measures, &outages), at = 0;
-    if (!real_system_commands(fixes).hand_over &&
-        !system_allows_any_option(fixes->scenario->preset))
+    if (!can_transfer_leadership(fixes))
         return;
     struct fix *fix = fix_add(fixes, &kinds[stalls]);
     set_operator_command(fix, real_system_commands(fixes).hand_over);
@@ -685,7 +685,8 @@ static void propose_other_transfer_target(struct fixes *fixes)
     uint32_t entry = 0, leader = 0;
     for (uint32_t i = measures_episodes(fixes->run->measures, &outages); i-- > 1;)
         if (outages[i].cause == CAUSE_TRANSFER &&
-            (outages[i].outcome != OUTCOME_ELECTED || fixes->goal->gauge == GAUGE_LATENCY)) {
+            (outages[i].outcome != OUTCOME_ELECTED ||
+             find_failed_latency_check(fixes->run) != UINT32_MAX)) {
             entry = outages[i].item;
             leader = outages[i].lost;
         }
@@ -715,7 +716,8 @@ static bool is_joined_by_another_fault(const struct fixes *fixes, const struct d
     return false;
 }
 
-/* Makes the fix end the fault after `length_ns`, and returns words such as "n2 after 4 s". */
+/* Makes the fix end the fault after `length_ns`. Returns the servers' names, and for a fault that
+ * would have ended anyway also the time, as in "n2 after 4 s". */
 static const char *shorten_downtime(const struct fixes *fixes, struct fix *fix,
                                     const struct deed *fault, uint64_t length_ns)
 {
@@ -723,15 +725,16 @@ static const char *shorten_downtime(const struct fixes *fixes, struct fix *fix,
     fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault), duration_write(length_ns).text);
     for (uint32_t id = 0; (id = raft_set_next(&fault->hit, id));)
         strs_add(&names, fixes->scenario->nodes[id].name);
-    return str("%s after %s",
-               timeline_entry_of(fixes, fault)->turns > 1 ? "each server" : strs_and(names),
-               str_duration(length_ns));
+    bool stays_down = fault_end_ns(fault) >= fixes->run->duration_ns;
+    fix->traits |= stays_down ? 0 : HINDSIGHT;
+    return JOIN(" ", timeline_entry_of(fixes, fault)->turns > 1 ? "each server" : strs_and(names),
+                IF(!stays_down, "after %s", str_duration(length_ns)));
 }
 
-/* Proposes to restart failed servers before the next fault. The alternative of removing a failed
- * server (propose_removing_dead_voters) may not be enough: a cluster that shrinks from three voters
- * to two still needs two votes. */
-static void propose_early_restarts(struct fixes *fixes)
+/* Proposes to restart failed servers before the next fault: all, or only those that stay down. The
+ * alternative of removing a failed server (propose_removing_dead_voters) may not be enough: a
+ * cluster that shrinks from three voters to two still needs two votes. */
+static void propose_early_restarts(struct fixes *fixes, bool all)
 {
     static const struct fix_kind restored = {EFFORT_RESCUE, KEEPS_DATA, .does = ""};
     const struct scenario *scenario = fixes->scenario;
@@ -746,14 +749,17 @@ static void propose_early_restarts(struct fixes *fixes)
          (fault = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), fault));) {
         uint64_t at_ns = reaction_time_ns(fixes, fault->began_ns);
         if (at_ns && at_ns < fault_end_ns(fault) && !action_destroys(fault->action) &&
+            (all || fault_end_ns(fault) >= fixes->run->duration_ns) &&
             is_joined_by_another_fault(fixes, fault) &&
             !changes_key(fix, str("%s.for", entry_path_of(fixes, fault))))
             strs_add(&restarts,
                      shorten_downtime(fixes, fix, fault, round_up(at_ns - fault->began_ns, 2)));
     }
+    fix->hindsight =
+        JOIN(" and starting ", str("Restarting %s", strs_and(restarts)), strs_and(absent));
     fix->does = str_capital(JOIN(
         ", and ", IF(absent.count, "start %s together with the other servers", strs_and(absent)),
-        IF(restarts.count, "restart %s of downtime", strs_and(restarts))));
+        IF(restarts.count, "restart %s before the next fault", strs_and(restarts))));
 }
 
 /* Proposes to replace a lost machine before the next fault. The empty replacement must join as a
@@ -779,9 +785,10 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
         append_node_action_to_timeline(fixes, fix, at_ns, "remove-node", id);
         append_node_action_to_timeline(fixes, fix, at_ns + 2 * step_ns, "add-node", id);
     }
-    fix->does = str(
-        "Replace %s of downtime: remove the old member, then add the empty machine as a new member",
-        strs_and(machines));
+    fix->hindsight = str("Replacing %s", strs_and(machines));
+    fix->does = str("Replace %s before the next fault: remove the old member, then add the empty "
+                    "machine as a new member",
+                    strs_and(machines));
 }
 
 /* Returns true if the cluster or a client had an outage between the fault's start and `at_ns`. */
@@ -793,32 +800,115 @@ static bool has_outage_begun(const struct fixes *fixes, const struct deed *fault
     return false;
 }
 
-/* Proposes to stop a faulty node, because a node that hangs may keep sending heartbeats and so
- * remain the leader. */
-static void propose_stopping_faulty_node(struct fixes *fixes)
+/* Makes the fix hand the partitions that prefer broker `id` to their other replicas at `at_ns`, by
+ * putting it last and electing the preferred leaders. Leaves the fix empty if there are too many
+ * partitions for a command that a user could read. */
+static void demote_broker(const struct fixes *fixes, struct fix *fix, uint32_t id, uint64_t at_ns)
 {
-    enum { TRIED_MAX = 3 };
+    enum { PARTITIONS_MAX = 8 };
+    const struct scenario *scenario = fixes->scenario;
+    const struct metadata_layout *layout = &scenario->layout;
+    uint32_t moved = 0;
+    for (uint32_t topic = 0; topic < layout->topic_count; topic++) {
+        const struct metadata_topic *plan = &layout->topics[topic];
+        uint32_t moved_before = moved;
+        for (uint32_t i = 0; plan->replication_factor > 1 && i < plan->count; i++) {
+            struct strs order = {0};
+            if (metadata_replica(layout, plan->first + i, 0) != id || ++moved > PARTITIONS_MAX)
+                continue;
+            for (uint32_t k = 1; k <= plan->replication_factor; k++) {
+                uint32_t replica =
+                    metadata_replica(layout, plan->first + i, k % plan->replication_factor);
+                strs_add(&order, str("\"%s\"", scenario->nodes[replica].name));
+            }
+            append_timeline_entry(
+                fixes, fix, at_ns,
+                str("\"do\": \"reassign\", \"topic\": \"%s\", \"partition\": %u, \"to\": [%s]",
+                    scenario->topic_names[topic], i, strs_join(order, ",")));
+        }
+        if (moved > moved_before)
+            append_timeline_entry(
+                fixes, fix, at_ns + NS_PER_S,
+                str("\"do\": \"elect\", \"topic\": \"%s\", \"type\": \"preferred\"",
+                    scenario->topic_names[topic]));
+    }
+    if (!moved || moved > PARTITIONS_MAX)
+        fix->variant.sets = (struct strs){0};
+    fix->own = "kafka-reassign-partitions.sh, then kafka-leader-election.sh";
+}
+
+/* Returns the Raft leader at `at_ns`, or the one that was being replaced then. */
+static uint32_t leader_at(const struct fixes *fixes, uint64_t at_ns)
+{
+    const struct episode *outages;
+    uint32_t at = measures_episodes(fixes->run->measures, &outages) - 1;
+    while (at && outages[at].begin_ns > at_ns)
+        at--;
+    return outages[at].outcome != OUTCOME_OPEN && outages[at].end_ns <= at_ns ? outages[at].leader
+                                                                              : outages[at].lost;
+}
+
+/* Adds a fix in which an operator reacts to a fault at `at_ns`. */
+static struct fix *add_reaction(struct fixes *fixes, const struct fix_kind *kind,
+                                const struct deed *fault, uint64_t at_ns)
+{
+    struct fix *fix = fix_add(fixes, kind);
+    pin_fault_to_nodes_hit(fixes, fix, fault);
+    fix->ends_now = (fixes->goal->harm != HARM_COUNT || fixes->goal->gauge == GAUGE_LIMIT) &&
+                    has_outage_begun(fixes, fault, at_ns);
+    return fix;
+}
+
+/* Proposes three ways to take a faulty node out of service, gentlest first. A node that is slow or
+ * hangs may keep sending heartbeats, and so remain a leader. */
+static void propose_relieving_faulty_node(struct fixes *fixes, const struct deed *fault,
+                                          uint64_t alert_ns)
+{
+    static const struct fix_kind demoted = {EFFORT_RESCUE, MOVES_LEADER, .does = ""};
     static const struct fix_kind stopped = {
         EFFORT_RESCUE, MOVES_LEADER | LOSES_SERVER, "",
         .price = "the cluster survives fewer failures until the node is back"};
+    const struct scenario *scenario = fixes->scenario;
+    uint32_t id = faulty_node(fault);
+    uint64_t at_ns = fault->began_ns + alert_ns;
+    const char *name = scenario->nodes[id].name;
+    const char *when = str("%s after its fault began", str_duration(alert_ns));
+    if (scenario->elector == &elector_kraft ||
+        (!scenario->elector && can_transfer_leadership(fixes) && leader_at(fixes, at_ns) == id)) {
+        struct fix *fix = add_reaction(fixes, &demoted, fault, at_ns);
+        struct raft_set others = scenario->members.voters;
+        raft_set_remove(&others, id);
+        fix->does = str("Move leadership away from the faulty node, %s (tried %s)", name, when);
+        set_operator_command(fix, real_system_commands(fixes).hand_over);
+        if (scenario->elector)
+            demote_broker(fixes, fix, id, at_ns);
+        else
+            append_timeline_entry(
+                fixes, fix, at_ns,
+                str("\"do\": \"transfer\", \"to\": %s", node_list_json(scenario, &others)));
+    }
+    for (int kills = 0; kills < 2; kills++) {
+        struct fix *fix = add_reaction(fixes, &stopped, fault, at_ns);
+        append_node_action_to_timeline(fixes, fix, at_ns, kills ? "crash" : "stop", id);
+        fix->does =
+            str("Stop the faulty node, %s, with %s (tried %s): the rest of the cluster then "
+                "carries on",
+                name, kills ? "SIGKILL" : "SIGTERM", when);
+    }
+}
+
+static void propose_relieving_faulty_nodes(struct fixes *fixes)
+{
+    enum { TRIED_MAX = 3 };
     uint64_t alert_ns = fixes->scenario->elector ? 10 * NS_PER_S : settling_ns(fixes->scenario);
     uint32_t tried = 0;
     for (const struct deed *fault = NULL;
          (fault = next_timeline_action(fixes, 0, fault)) && tried < TRIED_MAX;) {
-        uint32_t id = faulty_node(fault);
-        if (!id || !action_is_lasting_fault(fault->action) ||
+        if (!faulty_node(fault) || !action_is_lasting_fault(fault->action) ||
             action_does(fault->action, EFFECTS_ENDING_PROCESS) ||
             fault_end_ns(fault) - fault->began_ns < 2 * alert_ns)
             continue;
-        struct fix *fix = fix_add(fixes, &stopped);
-        pin_fault_to_nodes_hit(fixes, fix, fault);
-        append_node_action_to_timeline(fixes, fix, fault->began_ns + alert_ns, "crash", id);
-        fix->ends_now = fixes->goal->harm != HARM_COUNT &&
-                        has_outage_begun(fixes, fault, fault->began_ns + alert_ns);
-        fix->does =
-            str("Stop the faulty node, %s, with SIGKILL within %s of its fault: the rest of the "
-                "cluster then carries on",
-                fixes->scenario->nodes[id].name, str_duration(alert_ns));
+        propose_relieving_faulty_node(fixes, fault, alert_ns);
         tried++;
     }
 }
@@ -838,7 +928,8 @@ void propose_procedure_fixes(struct fixes *fixes)
     propose_transfer_first(fixes, false);
     propose_transfer_first(fixes, true);
     propose_other_transfer_target(fixes);
-    propose_early_restarts(fixes);
+    propose_early_restarts(fixes, false);
+    propose_early_restarts(fixes, true);
     propose_replacing_lost_machines(fixes);
-    propose_stopping_faulty_node(fixes);
+    propose_relieving_faulty_nodes(fixes);
 }

@@ -374,6 +374,12 @@ void propose_client_fixes(struct fixes *fixes)
             fix_set(fix, "clients[%u].produce.acks=all", i);
     if (is_kafka(scenario))
         fix->own = "acks = all for the producer";
+    /* The mildest change is a timeout that expires just in time for a missed limit on waits. */
+    const struct missed_limit *limit = &fixes->goal->limit;
+    uint64_t timely_seconds =
+        limit->is_time && !limit->of_failovers ? (uint64_t)(limit->bound->number * 0.8 / 1000) : 0;
+    if (timely_seconds)
+        propose_client_timeout(fixes, false, timely_seconds);
     /* With half a failover, a client has left the old leader when the new one is ready. With two
      * failovers, a request outlasts one, which may still be shorter than Kafka's default. */
     uint64_t failover_ns = measured_failover_ns(fixes);

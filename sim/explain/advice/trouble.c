@@ -240,7 +240,7 @@ static void choose_voters_to_return(const struct explain *explain, const struct 
 
 /* Returns how many of the `absent` voters must return, whichever they are, or 0 if even all of them
  * are not enough. Simulates every choice of the fewest that complete a quorum. If there are too
- * many choices, reduces `absent` to one of them. */
+ * many choices, or not all of them work, reduces `absent` to one that does. */
 static uint32_t count_voters_to_return(const struct explain *explain,
                                        const struct no_quorum *missing, struct raft_set *absent,
                                        enum repair extent)
@@ -262,7 +262,7 @@ static uint32_t count_voters_to_return(const struct explain *explain,
         return fewest;
     if (fewest > count || !return_restores_leader(explain, missing, *absent, extent))
         return 0;
-    if (count > CHOICES_MAX)
+    if (fewest < count)
         choose_voters_to_return(explain, missing, absent, fewest, extent);
     return raft_set_count(absent);
 }

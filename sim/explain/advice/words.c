@@ -76,14 +76,16 @@ const char *necessary_causes_text(const struct advice *advice)
         (!advice->necessary.count && advice->subject <= ADVISED_BEGINNING &&
          (advice->is_ordinary_failover || !advice->scenario.item_count)))
         return "";
-    return SENTENCES(IF(advice->subject == ADVISED_CLIENT_ADDED,
-                        "raftsim added a client that waits for its writes, and found a problem "
-                        "that this run does not show."),
-                     IF(advice->subject == ADVISED_FAULT_FREE, "%s.", fault_free_run_text(advice)),
-                     causes_text(advice),
-                     IF(advice->aggravating.count,
-                        "The clients' longest wait was made longer by %s.",
-                        strs_and(advice->aggravating)));
+    return SENTENCES(
+        IF(advice->subject == ADVISED_CLIENT_ADDED,
+           "raftsim added a client that waits for its writes, and found a problem "
+           "that this run does not show."),
+        IF(advice->subject == ADVISED_FAULT_FREE, "%s.", fault_free_run_text(advice)),
+        causes_text(advice),
+        IF(advice->aggravating.count, "The clients' longest wait was made longer by %s.",
+           strs_and(advice->aggravating)),
+        IF(advice->also_enough.count, "%s would %salso miss the limit alone.",
+           str_capital(strs_and(advice->also_enough)), IF(advice->also_enough.count > 1, "each ")));
 }
 
 const char *cause_paragraph(const struct explain *explain, const struct advice *advice)
@@ -108,18 +110,34 @@ static const char *remaining_harm_text(const struct fix *fix)
               harm_phrase(fix->judgement.left));
 }
 
-/* Formats a value of the quantity that advice tries to reduce, as a duration or a count. */
-static const char *format_quantity_to_reduce(const struct goal *goal, uint64_t amount)
+/* Formats a value of the quantity that advice tries to reduce. A missed limit uses `reading`. */
+static const char *figure_text(const struct goal *goal, const struct reading *reading,
+                               uint64_t amount)
 {
+    if (goal->gauge == GAUGE_LIMIT)
+        return reading_text(&goal->limit, reading);
     return amount_is_time(goal) ? str_span(amount) : str_count(amount);
 }
 
-/* Names that quantity in the system's own terms. */
+/* Returns the median of that quantity on the other seeds, as in "21 s to 3 s". */
+static const char *medians_text(const struct goal *goal, const struct fix_result *judgement)
+{
+    return str("%s to %s",
+               figure_text(goal, &judgement->median_reading_before, judgement->median_before),
+               figure_text(goal, &judgement->median_reading, judgement->median));
+}
+
+/* Puts a name of that quantity into the system's own terms. A metric keeps its name. */
+static const char *in_own_terms(const struct advice *advice, const char *name)
+{
+    return advice->trials.goal.gauge == GAUGE_LIMIT
+               ? name
+               : str("%s", translate_raft_terms(&advice->scenario, name).text);
+}
+
 static const char *quantity_name(const struct advice *advice)
 {
-    return str(
-        "%s",
-        translate_raft_terms(&advice->scenario, goal_quantity_name(&advice->trials.goal)).text);
+    return in_own_terms(advice, goal_quantity_name(&advice->trials.goal));
 }
 
 /* Returns the words that refer to the fix in a sentence. */
@@ -131,15 +149,16 @@ static const char *changes_phrase(const struct fix *fix)
 /* Returns true if the quantity that advice tries to reduce is an outage that had not ended. */
 static bool ends_in_outage(const struct goal *goal, const struct score *score)
 {
-    return goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
-           harms_have(score->harms, goal->harm) && amount_is_time(goal);
+    return goal->gauge != GAUGE_LIMIT && goal->harm != HARM_COUNT &&
+           harm_at(goal->harm)->kind == HARM_STATE && harms_have(score->harms, goal->harm) &&
+           amount_is_time(goal);
 }
 
 /* Returns the run's value of the quantity that advice tries to reduce: a duration or a count. */
 static const char *quantity_to_reduce_text(const struct goal *goal, const struct score *score)
 {
     return str("%s%s", IF(ends_in_outage(goal, score), "at least "),
-               format_quantity_to_reduce(goal, problem_size_to_show(goal, score)));
+               figure_text(goal, &score->reading, problem_size_to_show(goal, score)));
 }
 
 /* Returns true if the fix helps but the reported time would not show it: the run no longer ends in
@@ -155,6 +174,17 @@ static bool is_gain_hidden_by_earlier_outage(const struct advice *advice, const 
            !harms_have(after->harms, goal->harm) && problem_size_to_show(goal, after) >= before_ns;
 }
 
+/* Says that the records which the fix saves still count as lost, because their nodes stay down. */
+static const char *offline_data_text(const struct advice *advice, const struct fix *fix)
+{
+    const struct score *after = fix->variant.scores;
+    return str("Destroyed records: %s to %s, but %s only on nodes that stay down.",
+               str_count(advice->before.scores->destroyed), str_count(after->destroyed),
+               after->lost - after->destroyed == 1
+                   ? "1 is"
+                   : str("%s are", str_count(after->lost - after->destroyed)));
+}
+
 /* Returns a sentence that compares this run with and without the fix. */
 static const char *fix_effect_text(const struct advice *advice, const struct fix *fix)
 {
@@ -167,6 +197,8 @@ static const char *fix_effect_text(const struct advice *advice, const struct fix
                    broken->library_failed ? "ends with a failure in your code"
                                           : "violates a safety rule");
     }
+    if (fix->judgement.keeps_data_offline)
+        return offline_data_text(advice, fix);
     if (fix->judgement.other_roles)
         return "On this seed a fault then misses the leader, so the run does not count.";
     if (is_gain_hidden_by_earlier_outage(advice, fix))
@@ -188,8 +220,6 @@ static const char *other_reruns_text(const struct advice *advice, const struct f
 {
     const struct fix_result *judgement = &fix->judgement;
     const struct trials *trials = &advice->trials;
-    const char *before = format_quantity_to_reduce(&trials->goal, judgement->median_before);
-    const char *after = format_quantity_to_reduce(&trials->goal, judgement->median);
     if (trials->goal.harm == HARM_safety)
         return str("raftsim tried %u more runs with the faults shifted by up to %s. The problem "
                    "occurred in %s of them before the fix, and in none after it.",
@@ -200,20 +230,13 @@ static const char *other_reruns_text(const struct advice *advice, const struct f
     if (!judgement->seeds)
         return str("The problem did not occur with %s, so the improvement may be luck.",
                    str_counted(fix->variant.tried - 1, "other seed"));
-    if (is_gain_hidden_by_earlier_outage(advice, fix))
-        return str("The fix also helps on %u of %s.", judgement->better,
-                   str_counted(judgement->seeds, "other seed"));
-    if (judgement->other_roles)
-        return str("On %s, %s goes from %s to %s (median).",
-                   str_counted(judgement->seeds, "other seed"), quantity_name(advice), before,
-                   after);
-    if (judgement->seeds == 1)
-        return str("With one other seed, it goes from %s to %s.", before, after);
+    const char *medians =
+        IF(!is_gain_hidden_by_earlier_outage(advice, fix), ", where the median goes from %s",
+           medians_text(&trials->goal, judgement));
     if (judgement->better == judgement->seeds && evidence_of(judgement) == EVIDENCE_CONFIRMED)
-        return str("The fix was confirmed on %u other seeds, where the median goes from %s to %s.",
-                   judgement->seeds, before, after);
-    return str("The fix helps on %u of %u other seeds: the median goes from %s to %s.",
-               judgement->better, judgement->seeds, before, after);
+        return str("The fix was confirmed on %u other seeds%s.", judgement->seeds, medians);
+    return str("The fix helps on %u of %s%s.", judgement->better,
+               str_counted(judgement->seeds, "other seed"), medians);
 }
 
 /* Returns sentences on the harm that remains with the fix, and on what the fix costs. */
@@ -292,7 +315,8 @@ static bool is_gain_a_shorter_wait(const struct advice *advice, const struct fix
     const uint32_t of_service = HARM_BIT(partitions_down) | HARM_BIT(clients_unserved) |
                                 HARM_BIT(client_outage) | HARM_BIT(not_survived);
     const struct goal *goal = &advice->trials.goal;
-    return (goal->gauge == GAUGE_WAIT || goal->gauge == GAUGE_PARTITION ||
+    return goal->gauge != GAUGE_LIMIT &&
+           (goal->gauge == GAUGE_WAIT || goal->gauge == GAUGE_PARTITION ||
             harms_have(of_service, goal->harm)) &&
            !ends_without_service(fix->variant.scores) &&
            !falls_by_a_tenth(problem_size_to_show(goal, advice->before.scores),
@@ -309,6 +333,8 @@ static const char *wait_change_text(const struct advice *advice, const struct fi
     uint64_t from_ns = median_wait_ns(&advice->before, fix->variant.tried);
     uint64_t to_ns = median_wait_ns(&fix->variant, fix->variant.tried);
     bool counts = !fix->judgement.other_roles;
+    if (advice->trials.goal.limit.is_clients_wait) /* the gain has these figures */
+        return "";
     if (broke_safety_rule(before)) /* that run stopped early, so its wait is no baseline */
         return IF(after->client_wait_ns > NS_PER_S, "Clients' longest wait is then %s.",
                   client_wait_text(after));
@@ -329,17 +355,6 @@ static const char *wait_change_text(const struct advice *advice, const struct fi
            str_span(to_ns), str_span(from_ns)));
 }
 
-/* Names the quantity that advice tries to reduce, as in "Lost records". */
-static const char *quantity_label(const struct advice *advice)
-{
-    static const char *const articles[] = {"the number of ", "the "};
-    const char *name = quantity_name(advice);
-    for (size_t i = 0; i < countof(articles); i++)
-        if (strstr(name, articles[i]) == name)
-            name += strlen(articles[i]);
-    return str_capital(name);
-}
-
 /* Returns the fix's gain in this run, or the median gain if only the other runs show one. */
 static const char *gain_text(const struct advice *advice, const struct fix *fix)
 {
@@ -348,6 +363,9 @@ static const char *gain_text(const struct advice *advice, const struct fix *fix)
     const struct score baseline = comparable_baseline(goal, advice->before.scores, after);
     const struct score *before = &baseline;
     const struct fix_result *judgement = &fix->judgement;
+    const char *label = in_own_terms(advice, goal_quantity_label(goal));
+    if (judgement->keeps_data_offline)
+        return offline_data_text(advice, fix);
     if (!judgement->other_roles) {
         if (is_gain_a_shorter_wait(advice, fix))
             return "";
@@ -357,13 +375,13 @@ static const char *gain_text(const struct advice *advice, const struct fix *fix)
             return "This run still ends in an outage.";
     }
     if (judgement->other_roles ||
-        (!falls_by_a_tenth(problem_size_to_show(goal, before), problem_size_to_show(goal, after)) &&
+        (goal->gauge != GAUGE_LIMIT &&
+         !falls_by_a_tenth(problem_size_to_show(goal, before), problem_size_to_show(goal, after)) &&
          falls_by_a_tenth(judgement->median_before, judgement->median)))
-        return str("%s in a typical other run: %s to %s.", quantity_label(advice),
-                   format_quantity_to_reduce(goal, judgement->median_before),
-                   format_quantity_to_reduce(goal, judgement->median));
-    return str("%s%s: %s to %s.", quantity_label(advice),
-               IF(after->hides_outage && amount_is_time(goal), ", judged by the old timeout"),
+        return str("%s in a typical other run: %s.", label, medians_text(goal, judgement));
+    return str("%s%s: %s to %s.", label,
+               IF(after->hides_outage && amount_is_time(goal) && goal->gauge != GAUGE_LIMIT,
+                  ", judged by the old timeout"),
                quantity_to_reduce_text(goal, before), quantity_to_reduce_text(goal, after));
 }
 
@@ -407,6 +425,15 @@ static const char *routine_costs_text(const struct fix *fix)
     return strs_join(sentences, " ");
 }
 
+/* A timer can seem to help only because it makes a slow broker lose its place in the ISR. */
+static const char *isr_text(const struct advice *advice, const struct fix *fix)
+{
+    return IF(fix->traits & TIMERS &&
+                  fix->variant.scores->isr_drops > advice->before.scores->isr_drops,
+              "With %s, a broker is dropped from the ISR%s, so records have fewer copies.",
+              changes_phrase(fix), IF(advice->before.scores->isr_drops, " more often"));
+}
+
 /* ---- the list of fixes ---- */
 
 /* Returns the fix's instruction and figures. */
@@ -414,7 +441,7 @@ static const char *brief_effect_text(const struct advice *advice, const struct f
 {
     return SENTENCES(
         str("%s.", fix->second ? fix->both_instructions : instruction_text(advice, fix)),
-        gain_text(advice, fix), wait_change_text(advice, fix));
+        gain_text(advice, fix), wait_change_text(advice, fix), isr_text(advice, fix));
 }
 
 /* Adds the evidence, and any warning that must not wait for -v. */
@@ -432,14 +459,14 @@ static const char *full_fix_text(const struct advice *advice, const struct fix *
 {
     return SENTENCES(describe_fix(advice, fix), other_reruns_text(advice, fix),
                      fix->judgement.seeds ? few_runs_text(fix) : "", wait_change_text(advice, fix),
-                     routine_costs_text(fix), drawbacks_text(fix));
+                     isr_text(advice, fix), routine_costs_text(fix), drawbacks_text(fix));
 }
 
 /* Returns the first confirmed fix that does not lengthen the clients' wait, or else the first. */
 static const struct fix *fix_to_try(const struct advice *advice)
 {
     const struct fix *fixes = advice->fixes.items;
-    for (size_t i = 0; i < advice->fixes.count && fixes[i].helps; i++)
+    for (size_t i = 0; i < advice->fixes.count && is_advised(&fixes[i]); i++)
         if (!lengthens_wait(advice, &fixes[i]))
             return &fixes[i];
     return fixes;
@@ -463,12 +490,12 @@ static void list_confirmed_fixes(const struct explain *explain, const struct adv
     const enum fix_group first = first_group(advice);
     const enum fix_group groups[] = {first, first == GROUP_SURVIVE ? GROUP_END_NOW : GROUP_SURVIVE,
                                      GROUP_REMOVE_CAUSE};
-    bool brief = is_brief(explain), only_removals = true, missed = false;
+    bool brief = is_brief(explain), missed = false;
     uint32_t number = 0;
     for (const enum fix_group *group = groups; group < groups + countof(groups); group++)
         for (size_t i = 0, listed = 0; i < advice->fixes.count; i++) {
             const struct fix *fix = &advice->fixes.items[i];
-            if (!fix->helps || fix_group_of(fix) != *group)
+            if (!is_advised(fix) || fix_group_of(fix) != *group)
                 continue;
             if (!listed++)
                 lines_add(lines, "group", headings[*group])->heading = true;
@@ -478,17 +505,63 @@ static void list_confirmed_fixes(const struct explain *explain, const struct adv
                 lines_add_hint(lines, "Check with `raftsim tune`.");
             if (!brief || fix == fix_to_try(advice))
                 add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
-            only_removals &= (fix->traits & REMOVES_FAULTS) != 0;
             missed |= fix->variant.scores->missed;
         }
-    if (only_removals)
-        lines_add(lines, "settings", "No setting that raftsim tried helped without a drawback.");
     if (!brief && missed && !advice->before.scores->missed)
         lines_add(lines, "expected",
                   "If you apply a fix, you may need to update the scenario's checks.");
 }
 
+/* Adds one line on the best change that helps, but that no operator can make. */
+static void add_hindsight_line(const struct explain *explain, const struct advice *advice,
+                               struct lines *lines)
+{
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        if (!fix->helps || is_advised(fix))
+            continue;
+        lines_add(lines, "hindsight",
+                  SENTENCES(str("%s would have helped.", fix->hindsight), gain_text(advice, fix),
+                            wait_change_text(advice, fix)));
+        if (!is_brief(explain))
+            add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
+        return;
+    }
+}
+
+/* Returns true if the fix is a setting that cuts this run's wait by a quarter, and by a second. */
+static bool shortens_wait_by_much(const struct advice *advice, const struct fix *fix)
+{
+    const struct score *before = advice->before.scores, *after = fix->variant.scores;
+    return fix->is_setting && after->decided && !broke_safety_rule(after) &&
+           !ends_without_service(after) && !fix->judgement.other_faults &&
+           after->client_wait_ns + max_u64(before->client_wait_ns / 4, NS_PER_S) <=
+               before->client_wait_ns;
+}
+
+/* Returns the setting that shortens the clients' wait most, if any does so by much. A single fix
+ * goes before a pair. */
+static const struct fix *setting_with_shortest_wait(const struct advice *advice)
+{
+    const struct fix *best = NULL;
+    for (const struct fix *fix = advice->fixes.items;
+         fix < advice->fixes.items + advice->fixes.count; fix++)
+        if (shortens_wait_by_much(advice, fix) &&
+            (!best || (!fix->second != !best->second ? !fix->second
+                                                     : fix->variant.scores->client_wait_ns <
+                                                           best->variant.scores->client_wait_ns)))
+            best = fix;
+    return best;
+}
+
 /* ---- trade-offs ---- */
+
+static const char *added_harm_text(const struct fix *fix)
+{
+    return str("But another problem %s: the cluster %s.",
+               fix->judgement.adds_only_here ? "appears in this run" : "becomes more frequent",
+               harm_phrase(fix->judgement.added));
+}
 
 /* Says why a tempting fix is not advised. */
 static const char *objection_text(const struct fix *fix)
@@ -504,9 +577,11 @@ static const char *objection_text(const struct fix *fix)
         return str("But the cluster would not survive the loss of %s.", fix->fatal_zone);
     if (fix->judgement.single_voter)
         return "But the cluster then has a single voter and cannot survive any failure.";
-    if (fix->judgement.level != LEVEL_SAME && fix->judgement.added != HARM_COUNT)
-        return str("But another problem becomes more frequent: the cluster %s.",
-                   harm_phrase(fix->judgement.added));
+    if ((fix->judgement.level != LEVEL_SAME || fix->judgement.keeps_data_offline) &&
+        fix->judgement.added != HARM_COUNT)
+        return added_harm_text(fix);
+    if (fix->judgement.keeps_data_offline)
+        return "";
     return fix->lengthens
                ? "The change prevents the elections, but clients wait for the old leader instead."
                : "But its shorter timeout may depose a healthy leader.";
@@ -633,7 +708,8 @@ static bool may_help(const struct advice *advice, const struct fix *fix)
     bool ends_harms = fix->variant.tried && before->harms && !after->harms &&
                       falls_by_a_tenth(before->wait_ns, after->wait_ns);
     return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults || ends_harms ||
-           fix->effort == EFFORT_RESCUE ||
+           fix->judgement.keeps_data_offline || shortens_wait_by_much(advice, fix) ||
+           fix->traits & HINDSIGHT || fix->effort == EFFORT_RESCUE ||
            (advice->before.scores[0].missed && fix->variant.tried &&
             !fix->variant.scores[0].missed);
 }
@@ -651,12 +727,7 @@ static void list_unhelpful_fixes(const struct advice *advice, const struct fix_k
             skip |= is_same_kind_of_fix(&advice->fixes.items[k], fix);
         if (skip)
             continue;
-        const char *does = *fix->kind->does && strstr(fix->does, fix->kind->does + 1)
-                               ? fix->kind->does
-                               /* prefer the generic text, which has no "If ..., " prefix */
-                               : fix->does;
-        strs_add(&tried, str("%c%.*s", tolower((unsigned char)*does), (int)strcspn(does + 1, ":"),
-                             does + 1));
+        strs_add(&tried, str("%c%s", tolower((unsigned char)*fix->summary), fix->summary + 1));
     }
     if (tried.count)
         lines_add(lines, "no help",
@@ -689,14 +760,41 @@ static const char *no_harm_text(const struct advice *advice, bool any)
                    : "raftsim found no change to advise.");
 }
 
-static const char *why_no_fix_text(const struct advice *advice)
+static const char *why_not_advised_text(const struct advice *advice, const struct fix *fix)
 {
-    return SENTENCES(
-        advice->before.scores[0].decided
-            ? "raftsim found no change that reduces this problem without causing another."
-            : "raftsim cannot tell, because the run did not reach its end.",
-        IF(!system_has_settings(advice->scenario.preset), "%s has no configurable Raft settings.",
-           advice->scenario.preset));
+    if (fix->judgement.added != HARM_COUNT)
+        return added_harm_text(fix);
+    if (fix->judgement.level == LEVEL_SAME)
+        return str("But it does not reliably improve %s.", quantity_name(advice));
+    bool has_objection = fix->misses || fix->loss || (fix->works && fix->shortens);
+    return has_objection ? objection_text(fix) : "But other runs did not confirm that gain.";
+}
+
+/* Says that no setting reduces the subject's measure, unless a fix that keeps the faults is
+ * advised. If a setting shortens the clients' wait instead, names that one. */
+static void add_line_if_no_setting_helps(const struct advice *advice, const struct fixes *shown,
+                                         struct lines *lines)
+{
+    const struct fix *fixes = advice->fixes.items, *shorter = setting_with_shortest_wait(advice);
+    const struct score *before = advice->before.scores;
+    for (size_t i = 0; i < advice->fixes.count; i++)
+        if (is_advised(&fixes[i]) && !(fixes[i].traits & REMOVES_FAULTS))
+            return;
+    if (!before->decided)
+        lines_add(lines, "none", "raftsim cannot tell, because the run did not reach its end.");
+    else if (!shorter)
+        lines_add(lines, advice->fixes.count && is_advised(fixes) ? "settings" : "none",
+                  SENTENCES(str("No setting that raftsim tried safely improved %s.",
+                                quantity_name(advice)),
+                            IF(!system_has_settings(advice->scenario.preset),
+                               "%s has no configurable Raft settings.", advice->scenario.preset)));
+    else if (!repeats_trade_off(shown, shorter))
+        lines_add(lines, "wait",
+                  SENTENCES(str("%s.", shorter->second ? shorter->both_instructions
+                                                       : instruction_text(advice, shorter)),
+                            str("Clients' longest wait: %s to %s.", client_wait_text(before),
+                                client_wait_text(shorter->variant.scores)),
+                            why_not_advised_text(advice, shorter)));
 }
 
 /* Adds a caveat for clusters with topics: a real one may recover more slowly than the
@@ -757,7 +855,7 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
 {
     struct lines lines = {0};
     const struct fix *fixes = advice->fixes.items;
-    bool any = advice->fixes.count && fixes[0].helps;
+    bool any = advice->fixes.count && is_advised(fixes);
     bool warned = warn_of_lost_entries(explain, &lines);
     warned |= compare_with_real_cluster(explain->run, &lines);
     if (advice->is_ordinary_failover && explain->run->account.harms) {
@@ -795,9 +893,10 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
         list_confirmed_fixes(explain, advice, &lines);
     struct fixes shown = {0};
     bool conflicts = add_essential_trade_offs(explain, advice, !(any && brief), &shown, &lines);
-    if (!any && !safer && !conflicts && !advice->is_ordinary_failover)
-        lines_add(&lines, "none", why_no_fix_text(advice));
-    if (!(any && brief) && advice->objective_seeds)
+    if (any || (!safer && !conflicts && !advice->is_ordinary_failover))
+        add_line_if_no_setting_helps(advice, &shown, &lines);
+    add_hindsight_line(explain, advice, &lines);
+    if (!is_brief(explain) && advice->objective_seeds)
         lines_add(&lines, "checked",
                   str("The objectives were checked on %s.",
                       str_counted(advice->objective_seeds, "seed")));

@@ -8,6 +8,7 @@
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
 #include "sim/explain/snapshots.h"
+#include "sim/explain/subject.h"
 #include "sim/explain/summary.h"
 #include "sim/explain/timeline.h"
 #include "sim/show/action_notes.h"
@@ -106,6 +107,76 @@ static cJSON *amount_keys(const char *name, const struct goal *goal, uint64_t am
                   KEY_OR_NULL(!amount_is_time(goal), str("%s_count", name), (double)amount));
 }
 
+/* The figure by which causes and fixes are judged: in ms, or else a count or a share. */
+static cJSON *tree_of_figure(const struct goal *goal, const struct reading *reading, uint64_t size)
+{
+    if (goal->gauge == GAUGE_LIMIT)
+        return reading->value.known ? tree_of_number(reading->value.number) : cJSON_CreateNull();
+    return amount_is_time(goal) ? tree_of_ms(size) : tree_of_count(size);
+}
+
+/* Compares the explained run with and without a change, by the subject's measure. */
+static cJSON *tree_of_effect(const struct advice *advice, const struct score *after)
+{
+    const struct goal *goal = &advice->trials.goal;
+    const struct score before = comparable_baseline(goal, advice->before.scores, after);
+    return OBJECT(
+        KEY("value", tree_of_figure(goal, &after->reading, problem_size_to_show(goal, after))),
+        KEY("value_before",
+            tree_of_figure(goal, &before.reading, problem_size_to_show(goal, &before))),
+        KEY_IF(goal->gauge == GAUGE_LIMIT, "at_least", after->reading.at_least),
+        KEY_IF(goal->gauge == GAUGE_LIMIT, "meets", after->reading.meets),
+        KEY_IF(goal->harm == HARM_data_lost, "destroyed", after->destroyed),
+        KEY_IF(goal->harm == HARM_data_lost, "destroyed_before", before.destroyed));
+}
+
+static cJSON *tree_of_fix_effect(const struct advice *advice, const struct fix *fix)
+{
+    const struct goal *goal = &advice->trials.goal;
+    const struct fix_result *result = &fix->judgement;
+    bool has_medians = fix->helps && result->seeds;
+    return ADD_KEYS(
+        tree_of_effect(advice, fix->variant.scores),
+        KEY_IF(has_medians, "median",
+               tree_of_figure(goal, &result->median_reading, result->median)),
+        KEY_IF(has_medians, "median_before",
+               tree_of_figure(goal, &result->median_reading_before, result->median_before)));
+}
+
+static cJSON *tree_of_causes(const struct advice *advice)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < advice->removal_count; i++) {
+        const struct cause_removal *cause = &advice->removals[i];
+        ADD_ITEM(list, OBJECT(KEY("text", cause->name), KEY("entry", cause->entry),
+                              KEY("set", cause->variant.sets),
+                              KEY("subject", tree_of_effect(advice, cause->variant.scores))));
+    }
+    return list;
+}
+
+static cJSON *tree_of_subject(const struct explain *explain)
+{
+    static const char *const kinds[] = {[SUBJECT_OBJECTIVE] = "objective",
+                                        [SUBJECT_CHECK] = "check",
+                                        [SUBJECT_RULE] = "rule",
+                                        [SUBJECT_LIVENESS] = "liveness",
+                                        [SUBJECT_HARM] = "harm"};
+    const struct subject subject = subject_to_explain(explain->run);
+    const struct run_part *part = &subject.part;
+    if (subject.kind == SUBJECT_NONE)
+        return cJSON_CreateNull();
+    return OBJECT(
+        KEY("kind", kinds[subject.kind]), KEY("rule", subject.rule),
+        KEY("harm", subject.harms ? harm_at(harms_first_in_table(subject.harms))->name : NULL),
+        KEY("measure", subject.measure), KEY("limit", subject.limit ? subject.limit->text : NULL),
+        KEY_OR_NULL(subject.value.known, "value", subject.value.number),
+        KEY_OR_NULL(part->kind != PART_NONE, "from_ms", tree_of_ms(part->time.from_ns)),
+        KEY_OR_NULL(part->kind != PART_NONE, "to_ms", tree_of_ms(part->time.to_ns)),
+        KEY_OR_NULL(part->client, "client", part->client),
+        KEY_OR_NULL(part->partition, "partition", partition_name_of(explain, part->partition - 1)));
+}
+
 static cJSON *routine_json(const struct routine_cost *cost)
 {
     if (!cost->harms && !cost->wait_ns)
@@ -121,10 +192,11 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
     static const char *const groups[FIX_GROUP_COUNT] = {"end-now", "survive", "remove-cause"};
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct fix_result *judgement = &fix->judgement;
-    const struct goal *goal = &advice->trials.goal;
+    const struct goal *goal = &advice->trials.worst_harm;
     cJSON *tree = OBJECT(
         KEY("set", fix->variant.sets), KEY("own_names", or_null(fix->own)),
-        KEY("helps", fix->helps), KEY("setting", fix->is_setting),
+        KEY("helps", fix->helps), KEY("actionable", (bool)!(fix->traits & HINDSIGHT)),
+        KEY("subject", tree_of_fix_effect(advice, fix)), KEY("setting", fix->is_setting),
         KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
         KEY("does", fix->does), KEY("price", or_null(fix_price(fix))),
         KEY("leaves", harm_name_or_null(judgement->left)),
@@ -146,13 +218,14 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
 
 static cJSON *tree_of_preventions(const struct advice *advice)
 {
-    const struct goal *goal = &advice->trials.goal;
+    const struct goal *goal = &advice->trials.worst_harm;
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < advice->preventions.count; i++) {
         const struct fix *fix = &advice->preventions.items[i];
         cJSON_AddItemToArray(
             list,
             OBJECT(KEY("set", fix->variant.sets), KEY("does", fix->does),
+                   KEY("subject", tree_of_effect(advice, fix->variant.scores)),
                    KEYS_OF(amount_keys("without", goal, fix->variant.scores->json_size)),
                    KEYS_OF(amount_keys("without_before", goal, advice->before.scores->json_size))));
     }
@@ -165,7 +238,8 @@ static void add_advice(const struct explain *explain, const struct advice *advic
     for (size_t i = 0; i < advice->fixes.count; i++)
         cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
     ADD_KEYS(tree, KEY("cause", or_null(necessary_causes_text(advice))),
-             KEY("necessary", advice->necessary), KEY("ordinary", advice->is_ordinary_failover),
+             KEY("necessary", advice->necessary), KEY("causes", tree_of_causes(advice)),
+             KEY("also_enough", advice->also_enough), KEY("ordinary", advice->is_ordinary_failover),
              KEY("advice_about", advice->staging.sets), KEY("advice", list),
              KEY("sufficient", advice->sufficient), KEY("preventions", tree_of_preventions(advice)),
              KEY("advice_words", lines_to_json(advice_lines(explain, advice))),
@@ -230,7 +304,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
     objectives_add_json(tree, &objectives);
     tree_add_harms(tree, explain->run);
     ADD_KEYS(tree, KEY("headline", headline_text(explain)), KEY("gist", gist_text(explain)),
-             KEY("story", tree_of_story(explain)),
+             KEY("subject", tree_of_subject(explain)), KEY("story", tree_of_story(explain)),
              KEY("cut_off", or_null(stopped_early_text(explain))),
              KEY("settings", or_null(settings_caveat(explain->page.scenario))),
              KEY("caveat", or_null(transport_warning(explain->page.scenario, "--set"))),

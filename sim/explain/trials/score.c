@@ -16,24 +16,24 @@
 static const struct {
     enum gauge gauge;
     enum gauge shown; /* set if users see a time in place of the count */
-    const char *name; /* NULL if the gauge that is shown has a name of its own */
+    const char *name; /* as for quantity_noun; NULL if the gauge that is shown has its own */
 } harm_gauges[HARM_COUNT + 1] = {
-    [HARM_safety] = {GAUGE_COUNT, .name = "the number of broken rules"},
-    [HARM_data_lost] = {GAUGE_COUNT, .name = "the number of lost acknowledged writes"},
+    [HARM_safety] = {GAUGE_COUNT, .name = "broken rules"},
+    [HARM_data_lost] = {GAUGE_COUNT, .name = "lost acknowledged writes"},
     [HARM_no_leader] = {GAUGE_COUNT, .shown = GAUGE_LEADERLESS},
     [HARM_partitions_down] = {GAUGE_COUNT, .shown = GAUGE_WAIT},
     [HARM_clients_unserved] = {GAUGE_COUNT, .shown = GAUGE_WAIT},
-    [HARM_apply_stalled] = {GAUGE_COUNT, .name = "the number of stalls that block clients"},
-    [HARM_followers_behind] = {GAUGE_COUNT, .name = "the number of lagging followers"},
+    [HARM_apply_stalled] = {GAUGE_COUNT, .name = "stalls that block clients"},
+    [HARM_followers_behind] = {GAUGE_COUNT, .name = "lagging followers"},
     [HARM_long_outage] = {.gauge = GAUGE_LEADERLESS},
-    [HARM_client_outage] = {GAUGE_LENGTH, .name = "the time without service"},
-    [HARM_not_survived] = {GAUGE_LENGTH, .name = "the wait for the fault to end"},
-    [HARM_requests_failed] = {GAUGE_COUNT, .name = "the number of recurring request failures"},
-    [HARM_backlog] = {GAUGE_LENGTH, .name = "the longest delay in a backlog"},
-    [HARM_records_dropped] = {GAUGE_COUNT, .name = "the number of dropped records"},
-    [HARM_replica_out_of_sync] = {GAUGE_COUNT, .name = "the number of replicas out of sync"},
-    [HARM_step_unfinished] = {GAUGE_COUNT, .name = "the number of unfinished operations"},
-    [HARM_term_churn] = {GAUGE_TERMS, .name = "the number of unplanned elections"},
+    [HARM_client_outage] = {GAUGE_LENGTH, .name = "time without service"},
+    [HARM_not_survived] = {GAUGE_LENGTH, .name = "time spent waiting for the fault to end"},
+    [HARM_requests_failed] = {GAUGE_COUNT, .name = "recurring request failures"},
+    [HARM_backlog] = {GAUGE_LENGTH, .name = "longest delay in a backlog"},
+    [HARM_records_dropped] = {GAUGE_COUNT, .name = "dropped records"},
+    [HARM_replica_out_of_sync] = {GAUGE_COUNT, .name = "replicas out of sync"},
+    [HARM_step_unfinished] = {GAUGE_COUNT, .name = "unfinished operations"},
+    [HARM_term_churn] = {GAUGE_TERMS, .name = "unplanned elections"},
 };
 
 /* Returns the run's metric `name`, converted from ms to ns. */
@@ -279,17 +279,17 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
         return count_unnecessary_terms(run);
     case GAUGE_CATCH_UP:
         return score->catch_up_ns;
-    case GAUGE_LATENCY:
-        return (uint64_t)(run->findings[goal->finding].got.number * (double)NS_PER_MS);
+    case GAUGE_LIMIT:
+        return reading_amount(&goal->limit, &score->reading);
     case GAUGE_NOTHING:
         break;
     }
     return 0;
 }
 
-/* Returns score.json_size, given the rest of the score. */
-static uint64_t json_size_of(const struct run *run, const struct goal *goal, struct score score)
+uint64_t harm_size_of(const struct run *run, const struct goal *goal)
 {
+    struct score score = score_of(run, goal);
     score.wait_ns = longest_stall_ns(run, &score);
     score.client_wait_ns = 0;
     if (score.decided && goal->harm == HARM_client_outage)
@@ -351,6 +351,9 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .client_wait_ns = metric_ns(run, "client.wait_ms"),
         .unwritable_ns = metric_ns(run, "partition.longest_outage_ms"),
         .lost = (uint64_t)run_metric(run, "data.lost"),
+        .destroyed = (uint64_t)run_metric(run, "produce.lost"),
+        .isr_drops =
+            (uint32_t)(run_metric(run, "broker.fenced") + run_metric(run, "partition.isr_shrinks")),
         .hides_outage = run->yardstick.hidden.count > 0,
         .catch_up_ns = longest_catch_up_ns(run, goal),
         .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
@@ -367,26 +370,24 @@ struct score score_of(const struct run *run, const struct goal *goal)
     score.ordinary &= !run->yardstick.hidden.count;
     score_partition_leader_losses(run, &score);
     score.ordinary &= score.losses || !longest_unexplained_wait(run);
-    if (goal->gauge == GAUGE_LATENCY)
-        score.decided &= run->findings[goal->finding].got.known;
+    if (goal->gauge == GAUGE_LIMIT) {
+        score.reading = read_limited_measure(run, &goal->limit);
+        score.decided &= score.reading.is_measured;
+    }
     score.amount = score.decided ? measure_quantity_to_reduce(run, goal, &score) : 0;
-    score.ordinary &= goal->gauge < GAUGE_TERMS || score.amount == 0;
-    score.json_size = json_size_of(run, goal, score);
+    score.ordinary &= goal->gauge < GAUGE_TERMS || score.amount == 0 || score.reading.meets;
     if (goal->of_routine)
         score_waits_during_faults(run, &score);
     return score;
 }
 
-struct goal goal_of(const struct run *run, enum gauge harmless)
+static struct goal goal_of_harm(const struct run *run, enum harm_id harm, enum gauge harmless)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     const struct episode *outages;
     uint32_t count = measures_episodes(run->measures, &outages);
     struct goal goal = {
-        .harm = harms_most_serious(harms_caused_by_cluster(run), run->account.outweighed),
-        .finding = find_failed_latency_check(run),
-        .extra_ns = run_extra_time_ns(run),
-        .timeout_ns = view.timeout_ns};
+        .harm = harm, .extra_ns = run_extra_time_ns(run), .timeout_ns = view.timeout_ns};
     goal.with_start =
         count == 1 ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
                          goal.harm == HARM_long_outage
@@ -399,38 +400,77 @@ struct goal goal_of(const struct run *run, enum gauge harmless)
         goal.gauge = GAUGE_PARTITION;
     if (is_partition_churn(goal.harm, &run->account.signs[HARM_term_churn]))
         goal.gauge = GAUGE_COUNT;
-    if (goal.gauge == GAUGE_LATENCY && goal.finding == UINT32_MAX)
+    if (goal.gauge == GAUGE_LIMIT) /* only goal_of_subject knows the limit */
         goal.gauge = GAUGE_NOTHING;
     goal.with_start &= goal.gauge != GAUGE_TERMS && goal.gauge != GAUGE_PARTITION;
     return goal;
 }
 
+struct goal goal_of(const struct run *run, enum gauge harmless)
+{
+    return goal_of_harm(
+        run, harms_most_serious(harms_caused_by_cluster(run), run->account.outweighed), harmless);
+}
+
+struct goal goal_of_subject(const struct run *run, const struct subject *subject,
+                            const struct missed_limit *limit, enum gauge harmless)
+{
+    uint32_t harms = subject->harms & harms_caused_by_cluster(run);
+    struct goal goal =
+        harms ? goal_of_harm(run, harms_first_in_table(harms), harmless) : goal_of(run, harmless);
+    if (limit->check) {
+        goal.gauge = GAUGE_LIMIT;
+        goal.limit = *limit;
+        goal.shows_catch_up = false;
+    }
+    return goal;
+}
+
 static enum gauge shown_gauge(const struct goal *goal)
 {
+    if (goal->gauge == GAUGE_LIMIT)
+        return GAUGE_LIMIT;
     if (goal->shows_catch_up)
         return GAUGE_CATCH_UP;
     return harm_gauges[goal->harm].shown ? harm_gauges[goal->harm].shown : goal->gauge;
 }
 
+/* Names the quantity without "the" or "the number of". Returns NULL if only a metric names it. */
+static const char *quantity_noun(const struct goal *goal)
+{
+    static const char *const nouns[GAUGE_LIMIT] = {
+        [GAUGE_LEADERLESS] = "time without a leader",
+        [GAUGE_PARTITION] = "longest time without a partition leader",
+        [GAUGE_WAIT] = "longest time without service",
+        [GAUGE_TERMS] = "unnecessary terms",
+        [GAUGE_CATCH_UP] = "time spent catching up from snapshots"};
+    enum gauge shown = shown_gauge(goal);
+    if (shown == GAUGE_LIMIT)
+        return goal->limit.is_clients_wait ? "clients' longest wait" : NULL;
+    if (goal->harm == HARM_data_lost && goal->of_partitions)
+        return "lost records";
+    if (shown == GAUGE_LEADERLESS && goal->of_controller)
+        return "time without a controller";
+    return nouns[shown] ? nouns[shown] : harm_gauges[goal->harm].name;
+}
+
 const char *goal_quantity_name(const struct goal *goal)
 {
-    static const char *const names[] = {
-        [GAUGE_LEADERLESS] = "the time without a leader",
-        [GAUGE_PARTITION] = "the longest time without a partition leader",
-        [GAUGE_WAIT] = "the longest time without service",
-        [GAUGE_TERMS] = "the number of unnecessary terms",
-        [GAUGE_CATCH_UP] = "the time spent catching up from snapshots",
-        [GAUGE_LATENCY] = "the measured latency"};
-    enum gauge shown = shown_gauge(goal);
-    if (goal->harm == HARM_data_lost && goal->of_partitions)
-        return "the number of lost records";
-    if (shown == GAUGE_LEADERLESS && goal->of_controller)
-        return "the time without a controller";
-    return names[shown] ? names[shown] : harm_gauges[goal->harm].name;
+    const char *noun = quantity_noun(goal);
+    return noun ? str("the %s%s", IF(!amount_is_time(goal), "number of "), noun)
+                : str_escaped(goal->limit.check->text);
+}
+
+const char *goal_quantity_label(const struct goal *goal)
+{
+    const char *noun = quantity_noun(goal);
+    return noun ? str_capital(noun) : goal_quantity_name(goal);
 }
 
 bool amount_is_time(const struct goal *goal)
 {
+    if (goal->gauge == GAUGE_LIMIT)
+        return goal->limit.is_time;
     return shown_gauge(goal) != GAUGE_TERMS && shown_gauge(goal) != GAUGE_COUNT;
 }
 

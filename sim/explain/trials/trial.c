@@ -298,6 +298,7 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
                                           .subscribe = attach_trial_observer,
                                           .context = &seen});
         score = score_of(run, &trials->goal);
+        score.json_size = harm_size_of(run, &trials->worst_harm);
         score.seen = seen;
         /* A roll that waits for ever avoids its outages, but only by leaving its work undone. */
         if (run->cluster->health_wait.is_overdue)
@@ -319,6 +320,16 @@ struct round {
     uint64_t budget; /* in simulated events */
 };
 
+static bool earns_more_trials(const struct round *round, const struct trial_variant *variant,
+                              const struct score *first)
+{
+    const struct score *before = round->baseline->scores;
+    if (round->trials->goal.gauge == GAUGE_LIMIT)
+        return is_clear_gain(variant->rival ? variant->rival : before, first);
+    /* The hash does not cover partition logs, and so misses a change in the lost records. */
+    return first->hash != before->hash || first->amount != before->amount;
+}
+
 /* Runs one job of a parallel batch, and appends the scores to `result`. The job is one variant on
  * the baseline's seeds, or on a single seed if there is no baseline. */
 static void run_variant_in_worker(void *context, struct run **worlds, uint64_t job,
@@ -331,11 +342,7 @@ static void run_variant_in_worker(void *context, struct run **worlds, uint64_t j
          number++) {
         struct score score = run_and_score_variant(round->trials, worlds[0], variant, number);
         bytes_add(result, &score, sizeof score);
-        /* Skip the other seeds if the variant's first run equals the baseline's. Compare
-         * score.amount, such as the number of lost records, as well as the run's hash: the hash
-         * does not cover partition logs. */
-        if (round->baseline && number == 0 && score.hash == round->baseline->scores[0].hash &&
-            score.amount == round->baseline->scores[0].amount)
+        if (round->baseline && number == 0 && !earns_more_trials(round, variant, &score))
             return;
     }
 }

@@ -4,20 +4,22 @@
 #define SIM_EXPLAIN_TRIALS_TRIAL_H
 
 #include "sim/explain/summary.h"
+#include "sim/explain/trials/limit.h"
 #include "sim/observe/run/run.h"
 
 /* ---- what is measured (score.c) ---- */
 
-/* What the fixes that `raftsim explain` advises should reduce. This is the run's most serious harm.
- * A run without any harm may still have something to reduce, such as its failover time. */
+/* What the fixes that `raftsim explain` advises should reduce. This is the subject: a missed
+ * limit or a harm. A run with neither may still have something to reduce, such as its failover
+ * time. */
 struct goal {
-    enum harm_id harm; /* the most serious harm, or the sentinel HARM_COUNT for none */
+    enum harm_id harm; /* the subject, or else the most serious harm; HARM_COUNT for none */
     enum gauge gauge;
-    bool with_start;     /* the startup election counts as time without a leader */
-    bool of_partitions;  /* the scenario has topics */
-    bool of_controller;  /* the Raft leader is the controller of those topics */
-    bool shows_catch_up; /* lagging followers are shown as the time spent on snapshots */
-    uint32_t finding;    /* GAUGE_LATENCY: position in the run's findings */
+    bool with_start;           /* the startup election counts as time without a leader */
+    bool of_partitions;        /* the scenario has topics */
+    bool of_controller;        /* the Raft leader is the controller of those topics */
+    bool shows_catch_up;       /* lagging followers are shown as the time spent on snapshots */
+    struct missed_limit limit; /* only for GAUGE_LIMIT */
     /* The extra time of the explained run. Every score counts an outage that never ends until this
      * long after the duration, so that a run which stops waiting sooner does not look better. */
     uint64_t extra_ns;
@@ -47,14 +49,15 @@ struct score {
     uint32_t outweighed;
     /* the value of the quantity that advice tries to reduce; times are in ns */
     uint64_t amount;
-    /* The size of the problem in JSON. Unlike in the text, a wait there includes the outages of
-     * partitions that no client used. */
-    uint64_t json_size;
+    struct reading reading; /* only for GAUGE_LIMIT */
+    uint64_t json_size;     /* harm_size_of the run; set only in trials */
     /* The clients' longest wait during a fault, by topic. Later topics share the last entry, and
      * Raft's clients use the first. May be 0 if the wait was shorter than LONG_WAIT_NS. */
     uint64_t fault_waits_ns[WAIT_GROUPS];
     uint64_t leaderless_ns, catch_up_ns;
     uint64_t lost;           /* acknowledged records or entries that were lost */
+    uint64_t destroyed;      /* those of them that no node has, not even one that is down */
+    uint32_t isr_drops;      /* how often a broker was fenced, or a follower left an ISR */
     uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
     uint64_t wait_ns;    /* the longest time without service, even if no client was there to wait */
     uint64_t unended_ns; /* the longest wait that never ended, or 0 */
@@ -85,9 +88,29 @@ bool splits_network(const struct scenario *scenario, const struct deed *fault);
 
 /* Returns the goal of reducing the run's most serious harm, or `harmless` if it has no harm. */
 struct goal goal_of(const struct run *run, enum gauge harmless);
+/* Returns the goal of reducing the subject's measure. `limit` is that subject's missed limit. If
+ * the subject has neither a limit nor one of the run's harms, returns goal_of(run, harmless). */
+struct goal goal_of_subject(const struct run *run, const struct subject *subject,
+                            const struct missed_limit *limit, enum gauge harmless);
 /* Names the quantity that problem_size_to_show returns, such as "the time without a leader". */
 const char *goal_quantity_name(const struct goal *goal);
+/* Names it before a figure, as in "Time without a leader" or "Lost records". */
+const char *goal_quantity_label(const struct goal *goal);
 struct score score_of(const struct run *run, const struct goal *goal);
+/* Returns the size of the goal's harm for JSON. Unlike in the text, a wait there includes the
+ * outages of partitions that no client used. */
+uint64_t harm_size_of(const struct run *run, const struct goal *goal);
+/* Returns true if `after` is at least a tenth below `before`. */
+static inline bool falls_by_a_tenth(uint64_t before, uint64_t after)
+{
+    return after < before && before - after >= before / 10;
+}
+/* Returns true if the amount falls by a tenth, or so far that the run meets the goal's limit. */
+static inline bool is_clear_gain(const struct score *before, const struct score *after)
+{
+    return falls_by_a_tenth(before->amount, after->amount) ||
+           (after->amount < before->amount && after->reading.meets && !before->reading.meets);
+}
 /* Returns the quantity that advice tries to reduce, as users see it. This is normally
  * score->amount. For an outage that lasts to the end of the run, score->amount is only a count,
  * such as of offline partitions, so the outage's duration is returned instead. */
@@ -106,7 +129,10 @@ struct trial_variant {
     struct strs sets; /* PATH=VALUE */
     /* 1 + the index of a timeline entry to leave out, or WITHOUT_ANY_FAULT, or 0 */
     uint32_t without;
-    const bool *kept;     /* with WITHOUT_ANY_FAULT: true for each entry that stays, or NULL */
+    const bool *kept; /* with WITHOUT_ANY_FAULT: true for each entry that stays, or NULL */
+    /* For a missed limit: the score that the first trial must clearly beat to earn more trials.
+     * NULL for that of the baseline. */
+    const struct score *rival;
     struct score *scores; /* the scores of the first `tried` trials */
     size_t score_room;
     uint32_t tried;
@@ -149,6 +175,7 @@ struct trials {
     uint64_t event_limit;                  /* the limit for one run */
     uint64_t spent;                        /* events of all runs so far */
     const struct cluster_state *explained; /* the run that is explained, or NULL */
+    struct goal worst_harm; /* the goal_of that run, by which JSON measures the harm */
 };
 
 /* Ensures that a writing client exists and waits for replies. Returns false if no change is
@@ -164,8 +191,9 @@ static inline bool trial_has_random_first_leader(uint32_t number)
 /* Reruns the changed scenario on further seeds, until variant->scores has `count` scores. */
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count);
 /* Reruns each changed scenario in `variants` on the same seeds as `baseline`, the unchanged
- * scenario. A variant whose first run is identical to the baseline's gets no further runs. Stops
- * when trials->spent reaches `budget`, in simulated events. */
+ * scenario. A variant gets no further runs if its first is identical to the baseline's, or
+ * does not bring the run closer to a missed limit. Stops when trials->spent reaches `budget`, in
+ * simulated events. */
 void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
                                    size_t variant_count, const struct trial_variant *baseline,
                                    uint64_t budget);

@@ -53,7 +53,7 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
 }
 
 /* Returns the metric's unit, or UNIT_COUNT if the statistic is "count". */
-static enum unit unit_of(const struct metric *metric, const char *statistic)
+enum unit unit_of_statistic(const struct metric *metric, const char *statistic)
 {
     return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;
 }
@@ -63,7 +63,7 @@ void value_text(char *text, size_t size, const struct metric *metric, const char
 {
     if (!value.known)
         snprintf(text, size, "null");
-    else if (unit_of(metric, statistic) == UNIT_MS)
+    else if (unit_of_statistic(metric, statistic) == UNIT_MS)
         snprintf(text, size, "%s ms", short_number(value.number, 1).text);
     else
         snprintf(text, size, "%s", short_number(value.number, 6).text);
@@ -245,7 +245,8 @@ static bool validate_metric_expectation(const struct scenario *scenario,
             "a run that stops at its failover cannot check this expectation; remove it, or remove "
             "all expectations by setting '%sexpect={}'",
             strncmp(expectation->place.path, "$.sweep", strlen("$.sweep")) == 0 ? "sweep." : "");
-    return validate_bound_units(scenario, expectation, unit_of(ref.metric, statistic), error);
+    return validate_bound_units(scenario, expectation, unit_of_statistic(ref.metric, statistic),
+                                error);
 }
 
 static bool validate_rule_name(const struct scenario *scenario, const struct place *place,
@@ -390,7 +391,7 @@ static bool check_shares_in(const struct scenario *scenario, const struct expect
         struct metric_ref ref;
         const char *statistic;
         if (one->word || !expectation_resolve(one, &ref, &statistic) ||
-            unit_of(ref.metric, statistic) != UNIT_FRACTION)
+            unit_of_statistic(ref.metric, statistic) != UNIT_FRACTION)
             continue;
         for (const struct bound *bound = one->bounds; bound < one->bounds + one->bound_count;
              bound++)

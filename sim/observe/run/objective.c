@@ -263,6 +263,7 @@ static void compare_samples_with_limit(struct objective_answer *result,
         range.least = range.most;
     struct value least = range.least;
     result->value = least;
+    result->at_least = least.known && range.can_grow;
     result->beyond = !bound_holds(limit, least);
     result->state = result->beyond ? OBJECTIVE_MISSED : OBJECTIVE_MET;
     bool low = least.known && (result->beyond ? !is_too_high(result) : is_lower_bound(limit));

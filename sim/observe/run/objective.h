@@ -16,7 +16,8 @@ struct objective_answer {
     /* The measured value. Unknown if there was no failover to measure, if the failover or outage
      * never ended, or if the metric was not measured. */
     struct value value;
-    bool beyond; /* the value is outside the limit, whether or not that proves a miss */
+    bool at_least; /* the value was still growing when a run ended */
+    bool beyond;   /* the value is outside the limit, whether or not that proves a miss */
     /* The objective cannot be decided from these runs, but needs a sweep: many runs, each simulated
      * to its end. Such a result does not affect the verdict. */
     bool needs_sweep;

@@ -1,0 +1,5 @@
+# Tests that causes and fixes concern the subject of `explain`, on random incidents with objectives.
+. tests/cli/lib/claims.sh
+
+holds "removing a necessary cause lowers the subject's measure, and so does every numbered fix" \
+    python3 -B tests/drawn/advice_laws.py "$program" "$folder/laws" 1 "$(few_or_all 6 300)"

@@ -1,0 +1,76 @@
+# Tests that the cause and the fixes of `explain` are about what the run failed on, and that an operator can apply the fixes.
+. tests/cli/lib/claims.sh
+
+explain() # the scenario's keys, flags ...
+{
+    plan scenario '{"network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "2ms"}, '"$1"'}'
+    again "${@:2}"
+}
+again() { "$program" explain "$folder/scenario.json" --runs 2 --jobs 1 "$@" >"$folder/out"; }
+etcd='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "250ms"}, "timeout": "2s"}]'
+kafka() # more keys of the topic, more keys of the producer
+{
+    echo '"cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.1"}},
+ "topics": [{"name": "t", "partitions": 1, '"$1"'}], "clients": [{"produce": {"topic": "t", "every": "500ms"'"${2-}"'}}]'
+}
+three_replicas='"replication_factor": 3, "min_insync_replicas": 2'
+numbered='.advice[] | select(.helps and .actionable)'
+
+explain "$(kafka "$three_replicas")"', "duration": "45s", "objectives": {"client.wait_ms": "<= 7s"},
+ "timeline": [{"at": "5s", "do": "crash", "node": "b1", "power": true}]' --format json
+holds "JSON names the subject, with its value, interval and partition" json_has '.subject | .kind == "objective" and
+    .measure == "client.wait_ms" and .limit == "<= 7s" and .partition == "t/0" and (.to_ms - .from_ms - .value | fabs < 1)'
+holds "the first fix meets the objective, by shortening Kafka's request and session timeouts together" json_has "[$numbered][0] |
+    .subject.meets and .subject.value <= 7000 and (.set | join(\" \") | test(\"produce.timeout\") and test(\"elector.timeout\"))"
+holds "the cause has the measure without it" json_has '.causes[0] | .entry == "timeline[0]" and .subject.value < 1000'
+
+two_outages='"duration": "40s", "invented_delays": true, "windows": {"late": ["20s", "40s"]}, "timeline": [
+ {"at": "4s", "do": "pause", "node": "all", "for": "10s"},
+ {"at": "25s", "do": "disk-stall", "node": "all", "for": "5s"}]'
+explain "$etcd, $two_outages"', "objectives": {"client.wait_ms@late": "<= 2s"}'
+holds "an objective on a window blames the fault in that window, and not the longer outage" \
+    eval 'says "Cause: the disk stall" && advised 1 "Use faster" "client.wait_ms@late: " && lacks -E "[0-9] Give the servers enough CPU"'
+again --set 'objectives={"client.wait_ms": "<= 2s"}'
+holds "a second fault that misses the limit too is named" says_like "Cause: the process pause[^.]*\. The disk stall[^.]* would also miss the limit alone"
+again --set 'objectives={}' --set 'expect={"availability": ">= 99 %"}'
+holds "a lower limit of a check is measured as a share" says_like "availability: [0-9.]+ % to (99|100)[0-9.]* %"
+again --set 'objectives={"client.wait_ms": "<= 2s"}' --set 'timeline[1].for=10s' --format json
+holds "faults that are each enough are named as such" json_has '(.sufficient | length == 2) and (.cause | test("Each of these faults alone"))'
+again --set 'objectives={}' --set 'expect={"terms.begun": ">= 50"}' --format json
+holds "a check that asks for more trouble is no subject" json_has '.subject.kind == "harm"'
+
+explain "$etcd"', "duration": "30s", "objectives": {"failover_ms": "<= 5s"},
+ "timeline": [{"at": "4s", "do": "crash", "node": "follower"}, {"at": "15s", "do": "crash", "node": "leader"}]'
+holds "a failover that never ended is measured too" says_like "failover_ms: unbounded to [0-9.]+ m?s"
+holds "a server that stays down is restarted, without a deadline" says_like "[0-9] Restart n[0-9] before the next fault\."
+again --set 'timeline[0].for=25s' --set 'timeline[1].for=14s'
+holds "a quick repair of a passing crash gets no number" eval 'says_like "hindsight Restarting n[0-9] after [0-9.]+ s would" && lacks -E "[0-9] Restart"'
+
+explain "$(kafka "$three_replicas")"', "duration": "45s", "objectives": {"client.wait_ms": "<= 2s"}, "elector": {"replica_lag": "10s"},
+ "timeline": [{"at": "10s", "do": "delay", "to": "b2", "both": true, "add": "500ms", "for": "30s"}]' --set 'clients[0].produce.every=100ms'
+holds "not having a passing network fault gets no number" eval 'says "hindsight Not having the network faults" && lacks -E "[0-9] Fix the network"'
+tells "no setting helped, by a named measure" "No setting that raftsim tried safely improved the clients' longest wait."
+again --set 'clients[0].produce.every=100ms' --set 'objectives={}' --format json
+holds "JSON keeps that fix" json_has 'any(.advice[]; .helps and (.actionable | not) and (.does | startswith("Fix the network")))'
+holds "a timer that gets a slow broker dropped from the ISR says so" \
+    json_has 'any(.advice_words[].text; test("^Send broker heartbeats.* dropped from the ISR"))'
+
+explain "$(kafka "$three_replicas" ', "acks": "1"')"', "duration": "25s", "objectives": {"failover_ms": "<= 5s"},
+ "timeline": [{"at": "5s", "do": "isolate", "node": "b1", "for": "12s"}]'
+tells "lost data is the subject, although an objective on time decided the verdict" "producers that wait only for the leader" "acks = all"
+
+explain "$(kafka '"replication_factor": 2, "min_insync_replicas": 1, "unclean_leader_election": true')"', "duration": "40s",
+ "timeline": [{"at": "3s", "do": "crash", "node": "b2", "for": "22s"}, {"at": "20s", "do": "crash", "node": "b1"}]'
+holds "unclean elections are a cause, although the records would otherwise be on a broker that stays down" \
+    says_like "Cause: [^.]*unclean leader election.*trade-off [^:]*Turn unclean elections off.* Destroyed records: [0-9]+ to 0, but [0-9]+ are only on nodes that stay down.*leaderless partitions"
+
+explain "$(kafka "$three_replicas" ', "size": "10kB"')"', "duration": "60s",
+ "timeline": [{"at": "10s", "do": "disk-slow", "node": "b1", "fsync": "400ms"}]' --set 'clients[0].produce.every=100ms' --format json
+holds "for a slow broker, moving leadership is tried, and SIGKILL is not advised" json_has "
+    any(.advice[].does; startswith(\"Move leadership away\")) and any($numbered; .does | test(\"SIGTERM|Move leadership\")) and
+    all($numbered; .does | test(\"SIGKILL\") | not)"
+
+explain '"cluster": {"nodes": ["k1", "k2", "k3", "old1", "old2"], "voters": 5, "brokers": ["k1", "k2", "k3"], "raft": {"preset": "kraft-3.9"}},
+ "topics": [{"name": "t", "partitions": 1, '"$three_replicas"'}], "duration": "60s",
+ "timeline": [{"at": "4s", "do": "stop", "node": ["old1", "old2"]}, {"at": "30s", "do": "crash", "node": "k1", "for": "20s"}]'
+holds "voters that are no brokers have no replicas to move" eval 'says "Retire servers one at a time" && lacks "Move the replicas"'
