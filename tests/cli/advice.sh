@@ -165,7 +165,7 @@ holds "racks come before a fourth replica, which a wider fault would defeat" adv
 explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "replication_factor": 1' '{"at": "15s", "do": "stop", "node": "n2", "for": "35s"}'
 holds "one replica becomes three" advised 1 "replication factor 3"
 explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "15s", "do": "drop", "to": "n3", "kinds": "produce", "for": "30s"}' --set 'clients[0].at=n1'
-holds "dropped requests of producers point to the clients' path" advised Remove "path from clients"
+holds "dropped requests of producers point to the clients' path" advised hindsight "path from clients"
 holds "and not to the links between servers" lacks -E "[Ff]ix the network"
 explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "stop", "node": "n2", "for": "5s"},
  {"at": "15s", "do": "isolate", "node": "n2", "for": "30s"}, {"at": "18s", "do": "stop", "node": "n3", "for": "5s"},

@@ -386,7 +386,7 @@ def instruction(case: Case, entry: Entry, words: str, *_: str) -> bool | None:
             and (entry.heading != "End it now:" or not entry.label.isdigit() or acts_after_an_outage(case, sets)))
 
 
-@claim(r"^(?:Not having the network faults|Replacing .*) would have helped\.$")
+@claim(r"^(?:Not having the .*|Replacing .*) would have helped\.$")
 def hindsight(case: Case, entry: Entry) -> bool:
     return any(is_smaller(*pair) for pair in case.pairs(entry))
 

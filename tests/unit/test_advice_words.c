@@ -460,7 +460,6 @@ TEST_EACH(the_advice_gives_each_fix_its_figures_and_drawbacks, 0, countof(rows))
         struct fix *fix = fix_add(&advice.fixes, rows[_i].fixes[i].kind);
         *fix = rows[_i].fixes[i];
         fix->does = fix->kind->does;
-        fix->summary = fix_instruction(fix);
         fix->own = fix->own ? fix->own : "";
     }
     assert_says(rows[_i].claim, advised_text(advice_lines(&it->explain, &advice)), rows[_i].says);

@@ -158,7 +158,8 @@ static struct fix *add_link_repair(struct fixes *fixes, enum part part)
 {
     struct fix *all = add_removal(fixes, part, false);
     all->traits |= HINDSIGHT;
-    all->hindsight = "Not having the network faults";
+    all->hindsight = part == LINKS ? "Not having the network faults"
+                                   : "Not having the faults on the path from clients to servers";
     struct fix *lasting = add_removal(fixes, part, true);
     if (variant_equals(&lasting[-1].variant, &lasting->variant))
         lasting[-1].variant.sets = (struct strs){0};

@@ -241,8 +241,8 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     for (size_t i = 0;
          before->elector == &elector_kraft && !*fix->own && i < fix->variant.sets.count; i++)
         fix->own = kafka_timer_text(after, fix->variant.sets.items[i]);
-    fix->summary = fix_instruction(fix);
     if (fix->assumes_plan) { /* the operator's procedure is then no certain cause either */
+        fix->summary = fix_instruction(fix);
         fix->does = str("If the downtime was planned, %c%s", tolower((unsigned char)*fix->does),
                         fix->does + 1);
         fix->condition = NULL;

@@ -119,7 +119,7 @@ struct fix {
     struct trial_variant variant;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
     const char *does, *condition;
-    const char *summary;   /* the instruction, without an "If ..." before it; not set for a pair */
+    const char *summary;   /* with `assumes_plan`: the instruction without its "If ..." */
     const char *hindsight; /* with HINDSIGHT: the change as a noun, such as "Not having the cut" */
     const char *both_instructions; /* of a pair: `does` without the reasons */
     /* how to apply the fix in the real system's own terms: a setting or command, such as

@@ -727,7 +727,8 @@ static void list_unhelpful_fixes(const struct advice *advice, const struct fix_k
             skip |= is_same_kind_of_fix(&advice->fixes.items[k], fix);
         if (skip)
             continue;
-        strs_add(&tried, str("%c%s", tolower((unsigned char)*fix->summary), fix->summary + 1));
+        const char *does = fix->assumes_plan ? fix->summary : fix_instruction(fix);
+        strs_add(&tried, str("%c%s", tolower((unsigned char)*does), does + 1));
     }
     if (tried.count)
         lines_add(lines, "no help",

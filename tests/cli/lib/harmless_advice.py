@@ -50,7 +50,7 @@ def helpful_advice_for(preset: str, nodes: int, seed: int, timeline: list[dict[s
     path = f"{sys.argv[2]}/drawn.json"
     with open(path, "w", encoding="utf-8") as file:
         json.dump({"seed": seed, "duration": "30s", "network": {"rtt": "2ms"},
-                   "expect": {"outage.longest_ms": "<= 1ms"},
+                   "expect": {"outage.total_ms": "<= 1ms"},
                    "cluster": {"nodes": nodes, "raft": {"preset": preset}},
                    "clients": [{"propose": {"every": "500ms"}}], "timeline": timeline}, file)
     page = subprocess.run([sys.argv[1], "explain", path, "--seeds", "2", "--jobs", "1",
