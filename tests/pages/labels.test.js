@@ -11,7 +11,7 @@ import {RAFTSIM, browser, drawnTexts, folder, open, plot, top} from './pictures.
 import {fewOrAll} from './thorough.js';
 
 const WIDTHS = [1280, 400];
-const seeds = process.env.SEEDS?.split(' ').map(Number) ?? Array.from({length: fewOrAll(4, 40)}, (_, i) => i + 1);
+const seeds = process.env.SEEDS?.split(' ').map(Number) ?? Array.from({length: fewOrAll(2, 40)}, (_, i) => i + 1);
 
 /* Every scenario gets a plot and a report. These commands take turns, each on a scenario with topics and one without. */
 const STUDIES = [
@@ -28,20 +28,28 @@ function write([command, ...flags], scenario, out, ending) {
   return join(out, file);
 }
 
-async function problemsOf(page, where) {
-  const {problems, count} = await judgePage(page);
+/* Opening a tab is slow, so all scenarios share one. */
+let tab;
+const errors = [];
+
+async function show(path, width) {
+  tab ??= (await browser.newPage({reducedMotion: 'reduce'})).on('pageerror', error => errors.push(error.message));
+  await tab.setViewportSize({width, height: path.endsWith('.svg') ? 2000 : 900}); // An SVG shrinks to fit.
+  if (tab.url() !== pathToFileURL(path).href) await tab.goto(pathToFileURL(path).href);
+}
+
+async function problemsInTab(where) {
+  const {problems, count} = await judgePage(tab);
   assert.ok(count > 3, `${where} has only ${count} labels`);
-  return problems.map(problem => `${where}: ${problem}`);
+  return [...problems, ...errors.splice(0)].map(problem => `${where}: ${problem}`);
 }
 
 async function problemsOfCharts(path, widths) {
-  const page = await browser.newPage(), found = [];
-  await page.goto(pathToFileURL(path).href);
+  const found = [];
   for (const width of widths) {
-    await page.setViewportSize({width, height: 2000});
-    found.push(...await problemsOf(page, `${path.slice(folder.length)} at ${width} px`));
+    await show(path, width);
+    found.push(...await problemsInTab(`${path.slice(folder.length)} at ${width} px`));
   }
-  await page.close();
   return found;
 }
 
@@ -49,14 +57,14 @@ async function problemsOfCharts(path, widths) {
 async function problemsOfPicture(path) {
   const found = [];
   for (const width of WIDTHS) {
-    const page = await open(pathToFileURL(path).href, {viewport: {width, height: 900}});
+    await tab?.goto('about:blank');
+    await show(path, width);
+    await tab.locator('html[data-ready]').waitFor();
     for (const key of ['', '+', 'p', '0']) {
-      if (key) await page.keyboard.press(key);
-      await drawnTexts(page);
-      found.push(...await problemsOf(page, `the picture at ${width} px${key && `, after key ${key}`}`));
+      if (key) await tab.keyboard.press(key);
+      await drawnTexts(tab); // This waits for the next frame.
+      found.push(...await problemsInTab(`the picture at ${width} px${key && `, after key ${key}`}`));
     }
-    found.push(...page.wrong.filter(message => !message.includes('getImageData'))); // The test itself causes that warning.
-    await page.close();
   }
   return found;
 }

@@ -22,7 +22,7 @@ function judgeLabels(labels, {whole, letters, backed, shapes}) {
       for (let x = Math.max(0, Math.round(left)); x < Math.min(width, Math.round(right)); x++) pixels.push(y * width + x);
     return pixels;
   };
-  const range = values => values.reduce(([least, most], one) => [Math.min(least, one), Math.max(most, one)], [Infinity, -Infinity]);
+  const range = values => [Math.min(...values), Math.max(...values)];
   const overChannels = measure => Math.max(...[0, 1, 2].map(measure));
   const spread = ({data}, pixels) => overChannels(c => range(pixels.map(i => data[4 * i + c])).reduce((least, most) => most - least));
   const distance = (one, other, i) => overChannels(c => Math.abs(one.data[4 * i + c] - other.data[4 * i + c]));

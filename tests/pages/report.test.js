@@ -8,6 +8,7 @@ import {join} from 'node:path';
 import {after, before, test} from 'node:test';
 import {pathToFileURL} from 'node:url';
 import {chromium} from 'playwright-core';
+import {judgePage} from './legible.js';
 import {fewOrAll} from './thorough.js';
 
 const {RAFTSIM, CHROMIUM, SHOTS} = process.env, top = new URL('../..', import.meta.url);
@@ -51,24 +52,13 @@ async function open(path, width = 1200, colorScheme = 'light') {
   return page;
 }
 
-/* Runs in the browser and lists layout problems: chart labels that overlap, extend outside their chart or are too
- * small, and elements that overflow. */
-function findLayoutProblems() {
+/* Runs in the browser, and lists chart labels that are too small and elements that overflow. */
+function findWrongSizes() {
   const found = [], SLACK = 1.5, LEAST_PIXELS = 11;
-  for (const svg of document.querySelectorAll('svg')) {
-    const frame = svg.getBoundingClientRect();
-    const labels = [...svg.querySelectorAll('text')].filter(text => frame.width && text.textContent.trim())
-      .map(text => ({words: text.textContent.trim(), box: text.getBoundingClientRect(),
-        pixels: parseFloat(getComputedStyle(text).fontSize) * Math.hypot(text.getScreenCTM().a, text.getScreenCTM().b)}));
-    labels.forEach(({words, box, pixels}, index) => {
-      if (pixels < LEAST_PIXELS) found.push(`"${words}" has ${pixels} px`);
-      if (box.left < frame.left - SLACK || box.right > frame.right + SLACK || box.top < frame.top - SLACK ||
-          box.bottom > frame.bottom + SLACK) found.push(`"${words}" leaves its chart`);
-      for (const {words: other, box: near} of labels.slice(0, index))
-        if (Math.min(box.right, near.right) > Math.max(box.left, near.left) &&
-            Math.min(box.bottom, near.bottom) - Math.max(box.top, near.top) > SLACK)
-          found.push(`"${words}" overlaps "${other}"`);
-    });
+  for (const text of document.querySelectorAll('svg text')) {
+    if (!text.getBoundingClientRect().width) continue;
+    const pixels = parseFloat(getComputedStyle(text).fontSize) * Math.hypot(text.getScreenCTM().a, text.getScreenCTM().b);
+    if (pixels < LEAST_PIXELS) found.push(`"${text.textContent.trim()}" has ${pixels} px`);
   }
   for (const details of document.querySelectorAll('details')) details.open = true;
   for (const element of document.querySelectorAll('body :not(svg, svg *)'))
@@ -78,6 +68,8 @@ function findLayoutProblems() {
   return found;
 }
 
+const layoutProblems = async page => [...(await judgePage(page)).problems, ...await page.evaluate(findWrongSizes)];
+
 for (const name of Object.keys(scenarios)) {
   for (const width of [1200, 390])
     for (const scheme of schemesAt(width))
@@ -85,7 +77,7 @@ for (const name of Object.keys(scenarios)) {
         const page = await open(report(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
         assert.ok(await page.locator('svg:visible').count() >= 4);
-        assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
+        assert.deepEqual([...await layoutProblems(page), ...page.wrong], []);
         await page.close();
       });
 
@@ -109,7 +101,7 @@ for (const name of Object.keys(scenarios)) {
     const drawn = raftsim('plot', `scenarios/${name}.json`, '--out', join(folder, 'plots'));
     const page = await open(drawn.replace(/html$/, 'svg'));
     await page.setViewportSize({width: 1200, height: 1600}); // an SVG shrinks to fit
-    assert.deepEqual(await page.evaluate(findLayoutProblems), []);
+    assert.deepEqual(await layoutProblems(page), []);
     await page.close();
   });
 }
@@ -122,7 +114,7 @@ test('a failing report opens with its faults, and a timeline beside the chart th
   assert.match(await page.locator('.tile p').nth(2).innerText(), /^median of 20 runs; worst [\d.]+ s$/);
   const [chart, timeline] = await Promise.all(['distribution', 'timeline'].map(name => page.locator(`figure:has([href="./${name}.svg"])`).boundingBox()));
   assert.ok(chart.y === timeline.y && timeline.y < 450, `they begin at ${chart.y} and ${timeline.y} px`);
-  assert.deepEqual(await page.evaluate(findLayoutProblems), []);
+  assert.deepEqual(await layoutProblems(page), []);
   await page.close();
 });
 
@@ -150,7 +142,7 @@ for (const name of Object.keys(settings))
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
         assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()],
           [3, name === 'compare of a harm' ? 3 : 2]);
-        assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
+        assert.deepEqual([...await layoutProblems(page), ...page.wrong], []);
         await page.close();
       });
 
@@ -179,7 +171,7 @@ for (const width of [1200, 390]) {
       const page = await open(study(name), width);
       if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}.png`), fullPage: true});
       assert.ok(await page.locator('svg:visible').count() >= 4);
-      assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
+      assert.deepEqual([...await layoutProblems(page), ...page.wrong], []);
       await page.close();
     });
 
@@ -200,7 +192,7 @@ for (const width of [1200, 390]) {
     const path = made.overview ??= writeOverview(), page = await open(path, width);
     if (SHOTS) await page.screenshot({path: join(SHOTS, `overview-${width}.png`)});
     assert.ok(statSync(path).size < 2e6 && await page.locator('.results tbody tr').count() > 300);
-    assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
+    assert.deepEqual([...await layoutProblems(page), ...page.wrong], []);
     await page.close();
   });
 }
@@ -212,7 +204,7 @@ for (const width of [1200, 390])
     const page = await open(join(out, 'index.html'), width);
     if (SHOTS) await page.screenshot({path: join(SHOTS, `faults-${width}.png`), fullPage: true});
     assert.equal(await page.locator('figure').count(), 2);
-    assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
+    assert.deepEqual([...await layoutProblems(page), ...page.wrong], []);
     await page.locator('.results td.held a').first().click();
     await page.locator('canvas#picture').waitFor();
     await page.close();
@@ -239,7 +231,7 @@ test('the measurement finds labels that overlap, and a table that is too wide', 
     label.after(label.cloneNode(true));
     document.querySelector('table').style.minWidth = '500px';
   });
-  assert.match((await page.evaluate(findLayoutProblems)).join('\n'), /overlaps[^]*sticks out/);
+  assert.match((await layoutProblems(page)).join('\n'), /overlaps[^]*sticks out/);
   await page.close();
 });
 
