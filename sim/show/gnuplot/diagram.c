@@ -44,6 +44,7 @@ struct layout {
     const struct diagram *diagram;
     struct label_sheet sheet;
     uint32_t left, panel; /* the left margin, and the plot area's height */
+    uint32_t foot;        /* the space below the plot area */
     uint32_t y;           /* the centre of the next row of text, from the top */
 };
 
@@ -244,7 +245,7 @@ static uint32_t panel_width(const struct layout *layout)
 
 static double panel_top(const struct layout *layout)
 {
-    return (double)layout->sheet.height - FOOT - layout->panel;
+    return (double)layout->sheet.height - layout->foot - layout->panel;
 }
 
 static double pixel_x(const struct layout *layout, double value)
@@ -340,18 +341,21 @@ static void write_wrapped_text(struct layout *layout, double x, struct label lab
     }
 }
 
-/* Writes the label of the x axis in the middle below it. A long one moves left, and may take two
- * lines. */
+static struct strs x_label_lines(const struct layout *layout)
+{
+    return label_lines(axis_label(&layout->diagram->x), POINTS, layout->sheet.width - 2 * MARGIN);
+}
+
+/* Writes the label of the x axis below its middle, or as near to that as the label's width allows.
+ */
 static void write_x_label(struct layout *layout)
 {
-    double room = layout->sheet.width - 2 * MARGIN;
-    struct strs lines = label_lines(axis_label(&layout->diagram->x), POINTS, room);
-    double y = layout->sheet.height - ROW
-    / 2.0 - (lines.count > 1 ? LABEL_HEIGHT - 5 : 2);
-    for (size_t i = 0; i < lines.count; i++, y += LABEL_HEIGHT - 2) {
+    struct strs lines = x_label_lines(layout);
+    double y = layout->sheet.height - layout->foot + FOOT - (ROW + MARGIN) / 2.0;
+    for (size_t i = 0; i < lines.count; i++, y += LABEL_HEIGHT) {
         struct label label = plain_label(lines.items[i], GREY);
         double x = fmin(layout->left + panel_width(layout) / 2.0,
-                        MARGIN + room - label_width(label.words, POINTS) / 2);
+                        layout->sheet.width - MARGIN - label_width(label.words, POINTS) / 2);
         label.centred = true;
         label_write(&layout->sheet, (struct pixel){x, y}, label);
     }
@@ -431,11 +435,8 @@ static size_t write_row_of_marks(struct layout *layout, size_t first, struct pix
         double x = fmax(free_from, fmin(rule - (width - SPACE) / 2, right - rest));
         layout->y = row;
         write_wrapped_text(layout, x, plain_label(mark->name, colours[mark->colour]));
-        starts[i] = (struct pixel)
-        {
-            fmax(x + MARGIN, fmin(rule, x + width - SPACE - MARGIN)), layout->y - ROW
-            / 2.0
-        };
+        starts[i].x = fmax(x + MARGIN, fmin(rule, x + width - SPACE - MARGIN));
+        starts[i].y = layout->y - .5 * ROW;
         next_row = layout->y + MARGIN;
         free_from = x + width;
         rest -= width;
@@ -467,8 +468,7 @@ static void write_header(struct layout *layout)
     const struct diagram *diagram = layout->diagram;
     struct label title = plain_label(text_of(&diagram->title), colours[BLACK]);
     title.points = TITLE_POINTS;
-    layout->y = ROW
-    / 2 + MARGIN;
+    layout->y = (ROW + 2 * MARGIN) / 2;
     write_wrapped_text(layout, MARGIN, title);
     layout->y += 2;
     write_wrapped_text(layout, MARGIN, plain_label(text_of(&diagram->note), GREY));
@@ -611,8 +611,8 @@ static void write_script(const void *of, FILE *out)
     fprintf(out,
             "set lmargin at screen %.4f\nset rmargin at screen %.4f\nset tmargin at screen "
             "%.4f\nset bmargin at screen %.4f\ndot = %.4g\n",
-            layout.left / width, 1 - RIGHT / width, (FOOT + layout.panel) / height, FOOT / height,
-            (diagram->x.to - diagram->x.from) / 2000);
+            layout.left / width, 1 - RIGHT / width, (layout.foot + layout.panel) / height,
+            layout.foot / height, (diagram->x.to - diagram->x.from) / 2000);
     fprintf(out, "dot_size = %d\n", has_many_data_points(diagram) ? 3 : 6);
     write_header(&layout);
     write_x_label(&layout);
@@ -623,7 +623,7 @@ static void write_script(const void *of, FILE *out)
         if (one->kind == SERIES_MARK)
             label_write_line_between(
                 &layout.sheet, (struct pixel){pixel_x(&layout, one->at), panel_top(&layout)},
-                (struct pixel){pixel_x(&layout, one->at), height - FOOT}, MARK_LINE);
+                (struct pixel){pixel_x(&layout, one->at), height - layout.foot}, MARK_LINE);
     uint32_t lines = 0;
     for (size_t i = 0, block = 0; i < diagram->count; i++) {
         write_series(diagram, i, block, out);
@@ -648,7 +648,7 @@ static const char *diagram_or_series_title(const void *of, size_t part)
 static void add_tooltip_data(const void *of, struct text *xml)
 {
     const struct layout *layout = of;
-    text_add(xml, "%u %u %u %u", layout->left, panel_width(layout), FOOT, layout->panel);
+    text_add(xml, "%u %u %u %u", layout->left, panel_width(layout), layout->foot, layout->panel);
     if (layout->sheet.width == WIDTH)
         diagram_add_tooltips(layout->diagram, xml);
 }
@@ -671,8 +671,9 @@ static struct layout compute_layout(const struct diagram *diagram, uint32_t widt
                             .panel = diagram->height ? diagram->height : PANEL};
     layout.left = left_margin(&layout);
     layout.panel *= write_panel_labels(&layout); /* a lane has room for one line of its label */
+    layout.foot = FOOT + (uint32_t)(max_u64(x_label_lines(&layout).count, 1) - 1) * LABEL_HEIGHT;
     write_header(&layout);
-    layout.sheet.height = layout.y + layout.panel + FOOT;
+    layout.sheet.height = layout.y + layout.panel + layout.foot;
     return layout;
 }
 

@@ -243,6 +243,9 @@ static void draw_symptom_row(const struct sheet *sheet, const struct symptom *ro
         struct bar_label label = place_bar_label(
             words, (struct pixel_range){fmax(bar.from, drawn_to), fmin(bar.to, next)},
             (struct pixel_range){taken_to, next});
+        /* Above a mere tick, the label would seem to belong to a neighbour. */
+        if (label.side == LABEL_ABOVE && count > 1 && bar.to - bar.from < LINE)
+            label.side = LABEL_NOWHERE;
         bool thin = label.side == LABEL_ABOVE;
         put_box(sheet,
                 (struct pixel_box){bar.from, y + (thin ? LINE - 5 : 2), bar.to,
@@ -290,7 +293,7 @@ static void lanes(const struct sheet *sheet)
         str("%s%s", scenario->layout.partition_count ? "role in the quorum" : "node",
             IF(plot->lane_count < scenario->node_count, " (the %u of %u with the most changes)",
                plot->lane_count, scenario->node_count));
-    if (label_width(caption, LABEL_POINTS) > sheet->terms - GAP - sheet->lanes &&
+    if (label_width(caption, LABEL_POINTS) > sheet->terms - sheet->lanes &&
         plot->lane_count == scenario->node_count)
         caption = "role";
     put(sheet, MARGIN - 4, (sheet->lanes + sheet->terms - GAP) / 2.0, caption,

@@ -142,7 +142,8 @@ function drawLabelledBar(scene, words, [from, y, to, bottom], room, colours) {
   scene.g.font = PLAIN;
   const EDGE = 3, THIN = 3, width = Math.ceil(widthOf(scene.g, words)) + 2 * PADDING + 2, end = Math.max(to, from + EDGE);
   const inside = from + EDGE + width <= Math.min(to, room[1]), after = end + width <= room[1], before = from - width >= room[0];
-  const above = !inside && !after && !before && room[0] + width <= room[1];
+  // Above a mere tick, the label would seem to belong to the next bar.
+  const above = !inside && !after && !before && room[0] + width <= room[1] && (to - from >= 20 || room[1] === scene.size.width);
   const top = above ? bottom - THIN + 1 : y, height = above ? THIN : bottom - y;
   const bar = fillBox(scene, above ? colours.thin : colours.bar, [from, top, to - from, height]);
   if (colours.edge) fillBox(scene, colours.edge, [from, top, EDGE, height]);
