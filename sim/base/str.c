@@ -70,6 +70,14 @@ void strs_add(struct strs *list, const char *item)
     list->items[list->count++] = item;
 }
 
+void strs_add_once(struct strs *list, const char *item)
+{
+    for (size_t i = 0; item && i < list->count; i++)
+        if (strcmp(list->items[i], item) == 0)
+            return;
+    strs_add(list, item);
+}
+
 struct strs strs_of(const char *const *items, size_t count)
 {
     struct strs list = {0};

@@ -36,6 +36,8 @@ struct strs {
 };
 /* Leaves out NULL and "", so an optional part needs no test. Does not copy the item. */
 void strs_add(struct strs *list, const char *item);
+/* Also leaves out an item that the list has already. */
+void strs_add_once(struct strs *list, const char *item);
 struct strs strs_of(const char *const *items, size_t count);
 #define STRS(...)                                                                                  \
     strs_of((const char *const[]){__VA_ARGS__}, countof(((const char *const[]){__VA_ARGS__})))

@@ -46,12 +46,9 @@ static size_t longest_fitting_start(const struct judgement *judgement, const cha
 static size_t verdict_length(const struct head *head)
 {
     const char *reason = head->judgement.reason;
-    const char *deciding = head->deciding_words ? strstr(reason, head->deciding_words) : NULL;
-    size_t length = strlen(reason);
-    if (deciding && *head->deciding_words) {
-        length = (size_t)(deciding - reason) + strlen(head->deciding_words);
-        length += reason[length] == '.';
-    }
+    size_t length = head->judgement.deciding_length;
+    must(length <= strlen(reason));
+    length = length ? length + (reason[length] == '.') : strlen(reason);
     if (fits_verdict(&head->judgement, length))
         return length;
     size_t start = longest_fitting_start(&head->judgement, ".;");
@@ -96,18 +93,25 @@ static void add_row(struct rows *rows, struct paragraph row)
 #define ADD_ROW(rows, name, ...)                                                                   \
     add_row(rows, (struct paragraph){.label = name, .words = __VA_ARGS__})
 
-/* Returns true if the reason has these words, and not only as the end of a name or number. */
-static bool is_stated(const struct head *head, const char *words)
+void findings_add(struct findings *list, struct subject subject, const char *words)
 {
-    const char *reason = head->judgement.reason, *at = strstr(reason, words);
-    return at && (at == reason || at[-1] == ' ');
+    if (!words || !*words)
+        return;
+    list->items = str_scope_grow(list->items, list->count, sizeof *list->items);
+    list->items[list->count++] = (struct finding){words, subject};
+}
+
+void findings_add_caveat(struct findings *list, const char *words)
+{
+    findings_add(list, (struct subject){0}, words);
 }
 
 static void add_objectives(const struct head *head, struct rows *rows)
 {
     for (size_t i = 0; i < head->objectives.count; i++) {
         const struct objective_row *row = &head->objectives.items[i];
-        if (row->is_reference || !is_stated(head, objective_reason_text(&row->answer)))
+        if (row->is_reference ||
+            !judgement_tells(&head->judgement, subject_of_objective(NULL, &row->answer)))
             ADD_ROW(rows, JOIN(" ", row->scenario_label, objective_answer_word(&row->answer)),
                     describe_objective_value(&row->answer),
                     .paint = objective_result_colour(&row->answer));
@@ -120,15 +124,15 @@ static struct rows list_rows(const struct head *head, size_t shown, bool with_ch
     struct rows rows = {0};
     const char *rest = head->judgement.reason + shown;
     ADD_ROW(&rows, "also", rest + strspn(rest, ";: "));
-    ADD_ROW(&rows, NULL, head->subject);
+    ADD_ROW(&rows, NULL, head->ran);
     if (head->faults_of)
         ADD_ROW(&rows, "faults", planned_faults_text(head->faults_of));
     const struct strs changes = strs_first(head->changes, CHANGES_MAX);
     for (size_t i = 0; with_changes && i < changes.count; i++)
         ADD_ROW(&rows, "change", changes.items[i]);
     for (size_t i = 0; i < head->findings.count; i++)
-        if (!is_stated(head, head->findings.items[i]))
-            ADD_ROW(&rows, "also", head->findings.items[i]);
+        if (!judgement_tells(&head->judgement, head->findings.items[i].subject))
+            ADD_ROW(&rows, "also", head->findings.items[i].words);
     add_objectives(head, &rows);
     ADD_ROW(&rows, "decide", head->decision);
     ADD_ROW(&rows, head->command_label ? head->command_label : "why", head->command,
@@ -136,7 +140,7 @@ static struct rows list_rows(const struct head *head, size_t shown, bool with_ch
     return rows;
 }
 
-/* A terminal needs no label for the subject, which then has a whole line. */
+/* A terminal needs no label for what ran, which then has a whole line. */
 static const char *label_of(const struct paragraph *row)
 {
     return row->label ? row->label : "ran";

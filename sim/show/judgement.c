@@ -38,6 +38,33 @@ struct judgement judgement_of(enum judgement_word word, const char *reason)
     return (struct judgement){.word = word, .reason = str("%s", reason)};
 }
 
+struct judgement judgement_about(struct subject subject, enum judgement_word word,
+                                 const char *reason)
+{
+    return judgement_around((struct judgement){.subject = subject}, word, reason);
+}
+
+struct judgement judgement_around(struct judgement part, enum judgement_word word,
+                                  const char *reason)
+{
+    return (struct judgement){
+        .word = word, .reason = str("%s", reason), .subject = part.subject, .also = part.also};
+}
+
+void subjects_add(struct subjects *list, struct subject subject)
+{
+    list->items = str_scope_grow(list->items, list->count, sizeof subject);
+    list->items[list->count++] = subject;
+}
+
+bool judgement_tells(const struct judgement *judgement, struct subject subject)
+{
+    for (size_t i = 0; i < judgement->also.count; i++)
+        if (subjects_are_same(&judgement->also.items[i], &subject))
+            return true;
+    return subjects_are_same(&judgement->subject, &subject);
+}
+
 const char *judgement_line(const struct judgement *judgement)
 {
     return str("%s" JUDGEMENT_GAP "%s", words[judgement->word].name, judgement->reason);

@@ -20,15 +20,32 @@ enum judgement_word {
     JUDGED_WORSE
 };
 
+/* {0} is the empty list. It belongs to the scope of str.h. */
+struct subjects {
+    struct subject *items;
+    size_t count;
+};
+void subjects_add(struct subjects *list, struct subject subject);
+
 struct judgement {
     enum judgement_word word;
     /* Plain text, with the value and the limit: "failover took 8.4 s; the objective is 5 s". */
     const char *reason;
-    struct subject subject; /* what the reason is about */
+    struct subject subject; /* what decided it */
+    struct subjects also;   /* what else the reason tells in full */
+    /* If not 0, only this much of the reason decided, and the rest is a further finding. */
+    size_t deciding_length;
 };
 
 /* Copies the reason into the scope of str.h. */
 struct judgement judgement_of(enum judgement_word word, const char *reason);
+struct judgement judgement_about(struct subject subject, enum judgement_word word,
+                                 const char *reason);
+/* Returns a judgement with the subjects of `part`, whose reason the new reason includes. */
+struct judgement judgement_around(struct judgement part, enum judgement_word word,
+                                  const char *reason);
+/* Returns true if the reason tells this subject, so that it needs no second sentence. */
+bool judgement_tells(const struct judgement *judgement, struct subject subject);
 /* {word, reason} */
 struct cJSON *tree_of_judgement(struct judgement judgement);
 

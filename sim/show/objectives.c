@@ -28,37 +28,79 @@ const char *objective_name_text(const struct objective_answer *answer)
     return str("%s %s", answer->objective->text, answer->limit->text);
 }
 
+/* A limit on every run is judged by the worst one, which is far from typical. */
+static bool is_of_worst_run(const struct objective_answer *answer)
+{
+    return answer->runs > 1;
+}
+
 const char *objective_value_text(const struct objective_answer *answer)
 {
     const char *statistic = answer->objective->statistic;
+    if (is_of_worst_run(answer))
+        return str("%s in the worst run", answer->value_text);
     bool has_samples = answer->sample_unit && strcmp(statistic, "count") != 0;
     return str("%s%s", answer->value_text,
                IF(has_samples, " (%s of %s)", statistic,
                   str_counted(answer->samples, answer->sample_unit)));
 }
 
-const char *objective_notes_text(const struct objective_answer *answer)
+/* Returns "31 of 40 runs" if a limit on every one of many runs was missed, and otherwise "". */
+static const char *missed_runs_text(const struct objective_answer *answer)
 {
-    return JOIN("", IF(*answer->reason, " (%s)", answer->reason),
+    return IF(is_of_worst_run(answer) && answer->state == OBJECTIVE_MISSED, "%s%s",
+              IF(answer->more_may_miss && answer->runs_missed < answer->runs, "at least "),
+              format_runs_out_of_total(answer->runs_missed, answer->runs));
+}
+
+static const char *caveats_text(const struct objective_answer *answer)
+{
+    return JOIN("", lost_writes_note(answer->lost), IF(*answer->reason, " (%s)", answer->reason),
                 IF(answer->without_cold_start, " (the cold start is left out)"),
                 IF(answer->caution, " (%s; use %s)", answer->caution, answer->suggested_metric));
 }
 
+const char *objective_notes_text(const struct objective_answer *answer)
+{
+    const char *missed = missed_runs_text(answer);
+    return str("%s%s", IF(*missed, " by %s", missed), caveats_text(answer));
+}
+
+const char *objective_brief_text(const struct objective_answer *answer)
+{
+    const char *missed = missed_runs_text(answer);
+    return JOIN("; ",
+                *missed ? str("%s, the worst %s", missed, answer->value_text)
+                        : str("%s%s", answer->value_text,
+                              IF(is_of_worst_run(answer) && answer->value.known, " at worst")),
+                lost_writes_text(answer->lost));
+}
+
 const char *describe_objective_value(const struct objective_answer *answer)
 {
-    return str("%s: %s, limit %s%s", answer->objective->text, objective_value_text(answer),
-               answer->limit->text, objective_notes_text(answer));
+    const char *missed = missed_runs_text(answer);
+    return str("%s: %s, limit %s%s%s", answer->objective->text, objective_value_text(answer),
+               answer->limit->text, IF(*missed, "; %s missed it", missed), caveats_text(answer));
+}
+
+static const char *worst_run_text(const struct objective_answer *answer)
+{
+    if (answer->value.known)
+        return str("the worst %s %s", answer->limit->time ? "took" : "had", answer->value_text);
+    if (answer->until_repaired)
+        return "in the worst, the outage lasted " UNTIL_REPAIRED_TEXT;
+    return answer->of_requests ? "in the worst, requests failed" : "the worst never ended";
 }
 
 const char *objective_reason_text(const struct objective_answer *answer)
 {
-    /* The results below the verdict lead with the medians of these two. */
-    bool is_worst = answer->value.known && answer->samples > 1 && !answer->sample_unit &&
-                    metric_list_contains("failover_ms convergence_ms", answer->objective->text);
-    return str("%s%s %s%s; the objective is %s%s", answer->objective->text,
+    const char *missed = missed_runs_text(answer);
+    if (*missed)
+        return str("%s missed %s; %s%s", missed, objective_name_text(answer),
+                   worst_run_text(answer), caveats_text(answer));
+    return str("%s%s %s; the objective is %s%s", answer->objective->text,
                answer->value.known ? " was" : ":", objective_value_text(answer),
-               IF(is_worst, " in the worst run"), answer->limit->text,
-               objective_notes_text(answer));
+               answer->limit->text, caveats_text(answer));
 }
 
 const struct objective_answer *deciding_objective(const struct objective_answers *answers)

@@ -17,12 +17,15 @@ enum paint objective_result_colour(const struct objective_answer *answer);
 const char *objective_name_text(const struct objective_answer *answer);
 /* Returns the value and what it counted, such as "9.19 s (p99 of 400 runs)". */
 const char *objective_value_text(const struct objective_answer *answer);
-/* Returns, in parentheses, why the objective is undecided or its metric misleading, if so. */
+/* Returns what follows the answer's word: by how many runs it was missed, what was lost, and why
+ * the objective is undecided or its metric misleading. */
 const char *objective_notes_text(const struct objective_answer *answer);
+/* Returns the value for a parenthesis, such as "31 of 40 runs, the worst 1.7 s". */
+const char *objective_brief_text(const struct objective_answer *answer);
 /* Returns the name, value, limit and notes, such as "client.wait_ms: 9.19 s, limit <= 5s". */
 const char *describe_objective_value(const struct objective_answer *answer);
 /* Returns the reason for a verdict that this objective decided, such as "failover_ms was 8.4 s; the
- * objective is <= 5s". */
+ * objective is <= 5s", or "31 of 40 runs missed failover_ms <= 5s; the worst took 8.4 s". */
 const char *objective_reason_text(const struct objective_answer *answer);
 /* Returns the objective that a verdict should name: the first that is missed, else the first that
  * is undecided or has a warning, else the first. Returns NULL if there is none. */

@@ -339,20 +339,20 @@ const char *results_text(const struct results *results, enum result_kind kind)
     return strs_join(result_lines(results, kind), "; ");
 }
 
-/* Prints a result line. A line that is too wide breaks after a semicolon or before "(n = ..)", so
- * that a number stays beside its noun. */
+/* Prints a result line. A line that is too wide breaks after a semicolon or before a parenthesis,
+ * so that a number stays beside its noun. */
 static void print_wrapped_result_line(const char *label, const char *line, struct doc *doc)
 {
     size_t room = doc->columns > LABEL_COLUMN ? doc->columns - LABEL_COLUMN : 0;
     for (; *line; label = "") {
         size_t size = strlen(line);
-        const char *count = strstr(line, " (n = ");
         if (size > room)
             for (size_t at = 0; at < room; at++)
                 size = line[at] == ';' ? at + 1 : size;
-        if (size > room && count && (size_t)(count - line) <= room &&
-            (size_t)(strchr(count, ')') - line) >= room)
-            size = (size_t)(count - line);
+        const char *open = size > room ? strrchr(str("%.*s", (int)room + 2, line), '(') : NULL;
+        size_t at = open ? min_u64(strlen(line), room + 2) - strlen(open) : 0;
+        if (at > 1 && line[at - 1] == ' ' && at + strcspn(line + at, ")") >= room)
+            size = at - 1;
         DOC_SAY(doc, str("%.*s", (int)size, line), .label = label, .indent = LABEL_COLUMN);
         line += size + (line[size] == ' ');
     }

@@ -103,8 +103,10 @@ static const char *failure(const struct run *run, const struct objective_answers
         if (check->held || check->unchecked || expectation_is_strict(check->expectation))
             continue;
         *subject = subject_of_check(run, check);
-        return str("%s%s%s; the check expects %s", check->expectation->text,
+        bool counts_loss = strcmp(check->expectation->metric, harm_at(HARM_data_lost)->metric) == 0;
+        return str("%s%s%s%s; the check expects %s", check->expectation->text,
                    check->bound && check->got.known ? " was " : ": ", check->got_text,
+                   counts_loss ? lost_writes_note(lost_writes_of_run(run->measures)) : "",
                    check->bound ? check->bound->text : check->expectation->word);
     }
     if (!account_unexpected(&run->account))
@@ -169,11 +171,14 @@ const char *run_reason_without_objectives(const struct run *run)
 
 struct judgement run_judgement(const struct run *run)
 {
-    int status = verdict_status(run_verdict_with_objectives(run));
+    const struct objective_answers answers = run_objectives(run);
+    int status = verdict_status(objectives_verdict(&answers, run->verdict));
     struct subject subject = {0};
-    struct judgement judgement = judgement_of(judgement_word_for(status, run_verdict_colour(run)),
-                                              reason(run, run_objectives(run), &subject));
-    judgement.subject = subject;
+    const char *words = reason(run, answers, &subject);
+    struct judgement judgement =
+        judgement_about(subject, judgement_word_for(status, run_verdict_colour(run)), words);
+    if (judgement.word == JUDGED_PASS && objectives_find(&answers, OBJECTIVE_MET))
+        subjects_add(&judgement.also, subject_of_objective(NULL, deciding_objective(&answers)));
     return judgement;
 }
 
@@ -185,11 +190,11 @@ bool run_verdict_has_figure_of(const struct run *run, enum harm_id id)
     if (!check || !check->bound_count || !subject.value.known ||
         !metric_list_contains(JOIN(" ", harm->metric, harm->counts_in), check->metric))
         return false;
-    double number = subject.value.number;
-    const char *figure = check->bounds[0].time ? str_span_ms(number) : str_count((uint64_t)number);
-    const char *words = account_harm_text(run, id), *at = strstr(words, figure);
-    return at && (at == words || strchr(" (", at[-1])) &&
-           (check->bounds[0].time || at[strlen(figure)] == ' ');
+    const struct harm_sign *sign = &run->account.signs[id];
+    if (!check->bounds[0].time) /* a harm that lasts is described by its length */
+        return harm->kind == HARM_EVENT && subject.value.number == (double)sign->count;
+    return !sign->repeated &&
+           strcmp(str_span_ms(subject.value.number), str_span(sign->length_ns)) == 0;
 }
 
 const char *harm_without_figure(enum harm_id id)
@@ -206,15 +211,16 @@ const char *run_further_harm_text(const struct run *run, enum harm_id id)
                                               : account_harm_text(run, id);
 }
 
-struct strs run_further_harms(const struct run *run)
+struct findings run_further_harms(const struct run *run)
 {
     const struct account *account = &run->account;
-    struct strs harms = {0};
+    struct findings harms = {0};
     for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {
         enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
         const char *words = run_further_harm_text(run, id);
-        strs_add(&harms,
-                 IF(*words, "%s%s", IF(harms_have(account->expected, id), "as expected, "), words));
+        findings_add(
+            &harms, subject_of_harm(NULL, id),
+            IF(*words, "%s%s", IF(harms_have(account->expected, id), "as expected, "), words));
     }
     return harms;
 }

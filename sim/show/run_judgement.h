@@ -3,7 +3,7 @@
 #define SIM_SHOW_RUN_JUDGEMENT_H
 
 #include "sim/observe/run/state.h"
-#include "sim/show/judgement.h"
+#include "sim/show/head.h"
 
 /* The word agrees with the exit status of `raftsim run`. */
 struct judgement run_judgement(const struct run *run);
@@ -17,7 +17,7 @@ const char *harm_without_figure(enum harm_id id);
 /* Describes a harm of the run, without what the judgement's reason says. That may leave "". */
 const char *run_further_harm_text(const struct run *run, enum harm_id id);
 /* Describes all harms in that way, the most serious first. */
-struct strs run_further_harms(const struct run *run);
+struct findings run_further_harms(const struct run *run);
 /* Returns a summary such as "safe, live, 4 of 4 checks passed". */
 const char *run_checks_text(const struct run *run);
 /* Returns "the safety rule RULE was violated", "the library failed" or "the elector failed".

@@ -1,5 +1,7 @@
 #include "sim/show/subject.h"
 
+#include <string.h>
+
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/run/expectation.h"
 
@@ -84,4 +86,40 @@ struct subject subject_of_liveness(const struct run *run)
         if (one.from_ns <= liveness->absent_from_ns)
             subject.part = outage_part(run->measures, &one);
     return subject;
+}
+
+struct subject subject_of_failed_check(const struct expectation *check)
+{
+    const struct bound *limit = check->bound_count ? check->bounds : NULL;
+    return subject_of_check(NULL,
+                            &(struct expectation_result){.expectation = check, .bound = limit});
+}
+
+struct subject subject_of_failed_runs(enum verdict verdict, const char *rule)
+{
+    if (verdict == VERDICT_SAFETY)
+        return (struct subject){.kind = SUBJECT_RULE, .rule = rule, .harms = HARM_BIT(safety)};
+    return (struct subject){.kind = verdict == VERDICT_LIVENESS ? SUBJECT_LIVENESS : SUBJECT_NONE};
+}
+
+static bool are_same_names(const char *one, const char *other)
+{
+    return one && other ? strcmp(one, other) == 0 : one == other;
+}
+
+static bool are_same_limits(const struct bound *one, const struct bound *other)
+{
+    return one && other ? one->op == other->op && one->number == other->number : one == other;
+}
+
+bool subjects_are_same(const struct subject *one, const struct subject *other)
+{
+    if (one->kind == SUBJECT_NONE || one->kind != other->kind)
+        return false;
+    if (one->check)
+        return are_same_names(one->check->text, other->check->text) &&
+               are_same_limits(one->limit, other->limit);
+    if (one->kind == SUBJECT_METRIC)
+        return are_same_names(one->measure, other->measure);
+    return one->harms == other->harms && are_same_names(one->rule, other->rule);
 }

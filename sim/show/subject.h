@@ -12,7 +12,12 @@ enum subject_kind {
     SUBJECT_CHECK,
     SUBJECT_RULE, /* a safety rule was broken, or the user's code failed */
     SUBJECT_LIVENESS,
-    SUBJECT_HARM
+    SUBJECT_HARM,
+    /* Only judgements that compare scenarios or settings have these. */
+    SUBJECT_METRIC,        /* how `measure` changed */
+    SUBJECT_FAILED_CHECKS, /* how many runs failed any check */
+    SUBJECT_TIMEOUT,       /* the risk that a timeout deposes healthy leaders */
+    SUBJECT_ACKS           /* how many replicas have a write when it is acknowledged */
 };
 
 /* The pointers belong to the scenario, to the run or to a constant table. */
@@ -36,5 +41,14 @@ struct subject subject_of_harm(const struct run *run, enum harm_id id);
 /* The run must have broken a rule. */
 struct subject subject_of_broken_rule(const struct run *run);
 struct subject subject_of_liveness(const struct run *run);
+/* For a check of `expect` that some of many runs failed, each with its own value. */
+struct subject subject_of_failed_check(const struct expectation *check);
+/* Returns the subject of many runs with this verdict, which is empty unless they violated safety or
+ * liveness. `rule` is the one that they broke, if any. */
+struct subject subject_of_failed_runs(enum verdict verdict, const char *rule);
+
+/* Compares what two subjects are about, not their values. They may be of different scenarios. An
+ * empty subject equals none. */
+bool subjects_are_same(const struct subject *one, const struct subject *other);
 
 #endif

@@ -202,7 +202,7 @@ static const struct {
      .json = "\"not_judged\":[{\"setting\":\"cluster.raft.quorum_timeout\""},
     {"a new objective is met", JUDGED_PASS, {.sides.b = OBJECTIVE("9s")}, .reason = "identical"},
     {"an objective is still missed", JUDGED_FAIL,
-     {.sides = {.a = OBJECTIVE("100ms"), .b = OBJECTIVE("100ms")}}, .reason = "objective",
+     {.sides = {.a = OBJECTIVE("100ms"), .b = OBJECTIVE("100ms")}}, .reason = "runs missed",
      .json = "\"held\":false"},
     {"slower, within its objective", JUDGED_FAIL, {.sides.b = OBJECTIVE("9s") SLOW},
      .reason = "worse than the baseline"},
@@ -249,7 +249,7 @@ static const struct {
 static const char *findings_text(const struct baseline_check *check)
 {
     struct doc doc = doc_terminal();
-    baseline_write_changes(check, "", &doc);
+    baseline_write_changes(check, &(struct judgement){0}, &doc);
     char *text = doc_take(&doc);
     const char *copy = "";
     for (char *rest, *word = text ? strtok_r(text, " \n", &rest) : NULL; word;
@@ -511,7 +511,7 @@ TEST_EACH(one_failed_run_of_the_current_scenario_fails_a_check, 0, countof(failu
     sweep->verdicts[failures[_i].verdict] = sweep->first_seeds[failures[_i].verdict] = 1;
     baseline_check_judge(&at.check, BASELINE_TOLERANCE);
     ck_assert_int_eq(at.check.verdict, failures[_i].wanted);
-    assert_contains("failure", baseline_reason(&at.check), failures[_i].reason);
+    assert_contains("failure", judge_change_from_baseline(&at.check).reason, failures[_i].reason);
 }
 
 /* clang-format off */
@@ -539,7 +539,7 @@ TEST_EACH(an_undecided_check_says_what_is_in_doubt, 0, countof(doubts))
     sides[SAVED_AGAIN].facts[0].done = sides[NOW].facts[0].done = true;
     baseline_check_judge(&at.check, BASELINE_TOLERANCE);
     ck_assert_int_eq(at.check.verdict, VERDICT_UNDECIDED);
-    assert_contains("doubt", baseline_reason(&at.check), doubts[_i].why);
+    assert_contains("doubt", judge_change_from_baseline(&at.check).reason, doubts[_i].why);
 }
 
 /* ---- saving again ---- */

@@ -38,7 +38,7 @@ static void assert_verdict(const struct row *row)
     struct change_verdict got = judge_change(&request);
     const char *text =
         got.harms.verdict == RATING_WORSE && got.rating == RATING_WORSE
-            ? change_loss_text(&got, "under A")
+            ? describe_change_loss(&got, "under A").reason
             : SENTENCES(change_sentence(&got, got.deciding), change_tolerance_text(&got));
     ck_assert_msg(got.rating == row->rating && change_gate(&got) == row->gate &&
                       got.reason == row->reason && change_has_cost(&got) == row->has_cost,

@@ -33,16 +33,19 @@ TEST(a_verdict_ends_with_the_last_clause_that_fits_three_lines)
 TEST(further_findings_of_a_reason_follow_the_verdict)
 {
     const struct head head = {
-        {.word = JUDGED_WARN, .reason = "first; second"}, "first", .subject = "3 nodes"};
+        {.word = JUDGED_WARN, .reason = "first; second", .deciding_length = strlen("first")},
+        .ran = "3 nodes"};
     ck_assert_str_eq(printed(head, DOC_TEXT), "WARN  first\nalso       second\n3 nodes\n");
 }
 
-TEST(only_a_finding_that_the_verdict_states_is_left_out)
+TEST(a_finding_is_left_out_for_its_subject_and_never_for_its_words)
 {
-    const struct head head = {{.word = JUDGED_FAIL, .reason = "x: 12 runs lost data"},
-                              .findings = STRS("12 runs lost data", "2 runs lost data")};
+    const struct subject lost = subject_of_harm(NULL, HARM_data_lost);
+    struct head head = {.judgement = judgement_about(lost, JUDGED_FAIL, "2 runs went wrong")};
+    findings_add(&head.findings, lost, "other words");
+    findings_add(&head.findings, subject_of_harm(NULL, HARM_term_churn), "2 runs went wrong");
     ck_assert_str_eq(printed(head, DOC_TEXT),
-                     "FAIL  x: 12 runs lost data\nalso       2 runs lost data\n");
+                     "FAIL  2 runs went wrong\nalso       2 runs went wrong\n");
 }
 
 TEST(only_markdown_lists_more_than_five_changes)
@@ -56,12 +59,12 @@ TEST(only_markdown_lists_more_than_five_changes)
 
 TEST(every_row_of_a_head_is_escaped)
 {
-    const struct head head = {{.word = JUDGED_FAIL, .reason = "<i>"},
-                              .subject = "<i>",
-                              .changes = STRS("<i>"),
-                              .changes_title = "Changed",
-                              .findings = STRS("a <i>"),
-                              .command = "<i>"};
+    struct head head = {{.word = JUDGED_FAIL, .reason = "<i>"},
+                        .ran = "<i>",
+                        .changes = STRS("<i>"),
+                        .changes_title = "Changed",
+                        .command = "<i>"};
+    findings_add_caveat(&head.findings, "a <i>");
     ck_assert_ptr_null(strstr(printed(head, DOC_HTML), "<i>"));
     ck_assert_ptr_null(strstr(printed(head, DOC_MARKDOWN), "<i>"));
 }

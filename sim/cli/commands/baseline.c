@@ -171,7 +171,9 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
             uint32_t row = harms_row_by_seriousness(&harms, place);
             if (harms.rows[row].runs[1])
-                doc_print(doc, "    harm    %s in %s of %s\n", harm_row_title(row),
+                doc_print(doc, "    harm    %s in %s of %s\n",
+                          row == ROW_MISSED ? harm_row_title(row)
+                                            : harm_title_with_split(row, harms.lost[1]),
                           str_count(harms.rows[row].runs[1]), str_counted(harms.seeds, "run"));
         }
         baseline_write_replacement(&job->replacement, doc);
@@ -280,7 +282,7 @@ static int save(struct job *job, struct baseline_output *output)
 static void print_check(const struct job *job, const struct baseline_check *check, struct doc *doc)
 {
     struct head head = {.judgement = baseline_judgement(check),
-                        .subject = scenario_title(&job->scenario),
+                        .ran = scenario_title(&job->scenario),
                         .faults_of = &job->scenario,
                         .changes = baseline_edits(&job->scenario, check->settings),
                         .indented = true};
@@ -295,7 +297,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     if (baseline_is_outdated(check))
         DOC_SAY(doc, baseline_outdated_text(check), .indent = 4);
     else if (!is_broken(check->verdict))
-        baseline_write_changes(check, head.judgement.reason, doc);
+        baseline_write_changes(check, &head.judgement, doc);
     DOC_SAY(doc, text_of(&check->upgrade), .indent = 4);
     if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
         (check->verdict != VERDICT_PASS || check->change.rating == RATING_BETTER))

@@ -78,7 +78,8 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
     const struct head head = run_head(&plotted.report);
     head_print(&head, &doc);
     const struct judge *failure = stream_find_violation(run->cluster->stream, LIBRARY_FAILED);
-    if (failure && !strstr(head.judgement.reason, failure->detail))
+    if (failure &&
+        !judgement_tells(&head.judgement, subject_of_failed_runs(VERDICT_SAFETY, LIBRARY_FAILED)))
         DOC_SAY(&doc,
                 str("%s: %s", broken_rule_text(page->scenario, LIBRARY_FAILED), failure->detail),
                 .label = "warning: ");

@@ -105,7 +105,7 @@ const char *why_trial_rejects_fix(const struct change_trial *trial, const struct
                                   const struct fix *fix)
 {
     if (trial->verdict.rating == RATING_WORSE)
-        return change_loss_text(&trial->verdict, "without it");
+        return describe_change_loss(&trial->verdict, "without it").reason;
     /* The verdict may excuse a lesser harm, but a fix that leaves the main harm has no excuse. */
     if (goal->harm == HARM_COUNT || fix->judgement.left != goal->harm)
         return NULL;

@@ -114,9 +114,14 @@ static void print_head(const struct explain *explain)
 {
     const struct run *run = explain->run;
     struct head head = run_head(explain->page.report);
-    head.findings = STRS(
-        run->account.harms ? run_further_harm_text(run, account_most_serious(&run->account)) : "",
-        head.judgement.word == JUDGED_PASS ? headline_text(explain) : "");
+    head.findings = (struct findings){0};
+    if (run->account.harms) {
+        enum harm_id worst = account_most_serious(&run->account);
+        findings_add(&head.findings, subject_of_harm(NULL, worst),
+                     run_further_harm_text(run, worst));
+    }
+    if (head.judgement.word == JUDGED_PASS)
+        findings_add_caveat(&head.findings, headline_text(explain));
     head_print(&head, explain->page.doc);
 }
 

@@ -172,7 +172,12 @@ struct judgement live_study_judgement(const struct live_study *study)
     int status = live_verdict_exit_status(study->agreement);
     enum judgement_word word = judgement_word_for(status, sweep_light(&study->all, status));
     const char *warning = IF(word == JUDGED_WARN, "%s; ", sweep_describe_pass_warning(&study->all));
-    return judgement_of(word, str("%s%s", warning, live_study_describe_verdict(study)));
+    struct subject subject = {0};
+    if (study->agreement == AGREEMENT_OBJECTIVE)
+        subject = subject_of_objective(NULL, deciding_objective(&study->all.objectives));
+    else if (word == JUDGED_WARN || study->agreement == AGREEMENT_HARM)
+        subject = sweep_warning_subject(&study->all);
+    return judgement_about(subject, word, str("%s%s", warning, live_study_describe_verdict(study)));
 }
 
 /* ---- the table ---- */
@@ -284,7 +289,7 @@ static const char *describe_shares(const struct live_study *study)
 void live_study_write_report(const struct live_study *study, struct doc *doc)
 {
     struct head head = {.judgement = live_study_judgement(study), .faults_of = study->scenario};
-    head.subject =
+    head.ran =
         str("%s: %s%s real run%s of %s, compared with %s simulated runs", study->scenario->name,
             str_count(study->done), IF(study->done < study->runs, " of %s", str_count(study->runs)),
             IF(study->runs != 1, "s"), describe_server(study->plan.server),

@@ -9,8 +9,8 @@ static const struct metric metrics[] = {
     [RULES] = {"rules.broken", "safety rules that were violated", UNIT_COUNT, METRIC_RUN,
                WORSE_HIGHER},
     [DATA] = {"data.lost",
-              "committed entries and acknowledged records that were lost, or that exist only on "
-              "permanently failed nodes",
+              "committed entries and acknowledged records that were destroyed, or that exist only "
+              "on nodes that stay down",
               UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [OPEN] = {"outage.open_ms",
               "length of the outage in progress when the run ends; 0 if there is a working leader",

@@ -60,6 +60,8 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
         columns->extra_time++;
     columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, columns);
     columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, columns);
+    columns->lost = column_named(columns, "data.lost");
+    columns->offline = column_named(columns, "data.offline");
     if (scenario_has_repairs(scenario)) {
         columns->until_repaired = column_named(columns, "fault.until_repaired_ms");
         columns->lengths[METRIC_EPISODE] = column_named(columns, "failover.outage_ms");
@@ -90,6 +92,15 @@ void columns_close(struct columns *columns)
 uint32_t columns_find(const struct columns *columns, const struct metric_ref *ref)
 {
     return columns->positions[ref->index];
+}
+
+struct lost_writes result_lost_writes(const struct columns *columns, const struct result *run)
+{
+    if (!harms_have(run->harms, HARM_data_lost))
+        return (struct lost_writes){0};
+    if (columns->lost == NO_COLUMN || columns->offline == NO_COLUMN)
+        return (struct lost_writes){.unknown = true};
+    return lost_writes_of_values(run->values[columns->lost], run->values[columns->offline]);
 }
 
 static bool any_is_of_starts(const struct expectations *list)

@@ -4,6 +4,7 @@
 #define SIM_OBSERVE_POOL_COLUMNS_H
 
 #include "sim/base/workers.h"
+#include "sim/observe/harms/lost_writes.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/run/run.h"
 
@@ -20,6 +21,7 @@ struct columns {
     uint32_t run_count, episode_count, partition_count;
     uint32_t extra_time;     /* the position of ran_on_ms in `run` */
     uint32_t until_repaired; /* the position of fault.until_repaired_ms, or NO_COLUMN */
+    uint32_t lost, offline;  /* the positions of data.lost and data.offline */
     uint32_t lengths[METRIC_PARTITION + 1]; /* with repairs, where each kind's length is */
     uint32_t *positions;                    /* for columns_find, by metric_ref.index */
     bool asks_beyond_columns; /* sweep.expect needs samples that no column has, as of a window */
@@ -91,6 +93,8 @@ struct result {
 /* If a user's program failed, its standard error follows the first line of `detail`. Copies that to
  * `output`, and returns the length of the sentence before it. */
 size_t result_split_detail(const struct result *result, struct last_output *output);
+
+struct lost_writes result_lost_writes(const struct columns *columns, const struct result *run);
 
 /* Did the scenario's `until` end the run? */
 static inline bool result_met_until(const struct result *run, const struct scenario *scenario)

@@ -222,6 +222,7 @@ void objectives_add_result(struct objective_tally *tally, const struct columns *
             wait_effects_add(&tally->waits, scenario, run->asked[i]);
         return;
     }
+    lost_writes_add(&tally->lost, result_lost_writes(columns, run));
     tally->leader_failed |= run->episode_count > 1;
     for (const struct episode_result *one = run->outages + run->episode_count;
          one < run->outages_end && !tally->partitions_failed; one++)

@@ -29,6 +29,12 @@ struct objective_pool {
         struct run_hits earlier;
         uint64_t run, hits, count;
     } violations[countof((struct expectation){0}.bounds)];
+    /* For each limit, the runs with a sample that violates it, and those with a sample that
+     * violates it or was still growing. */
+    struct run_count {
+        uint64_t count, latest; /* `latest` is 1 + the number of the last run that was counted */
+    } beyond[countof((struct expectation){0}.bounds)],
+        beyond_or_open[countof((struct expectation){0}.bounds)];
     bool cut_off, unmeasured, not_stored;
 };
 
@@ -50,6 +56,12 @@ static void count_violations(struct violations *sums, uint64_t run, bool violate
     }
     sums->hits += violates ? samples : 0;
     sums->count += samples;
+}
+
+static void count_run_once(struct run_count *runs, uint64_t run, bool applies)
+{
+    if (applies && runs->latest != run + 1)
+        *runs = (struct run_count){runs->count + 1, run + 1};
 }
 
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
@@ -81,10 +93,13 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
         (value == pool->highest.value && seed < pool->highest.seed))
         pool->highest = (struct extreme){value, seed};
     const struct expectation *objective = &tally->scenario->objectives.items[sample.expectation];
-    for (uint32_t i = 0; i < objective->bound_count; i++)
-        count_violations(&pool->violations[i], tally->runs,
-                         !bound_holds(&objective->bounds[i], value_of(value)),
-                         max_u64(sample.requests, 1));
+    for (uint32_t i = 0; i < objective->bound_count; i++) {
+        bool violates = !bound_holds(&objective->bounds[i], value_of(value));
+        count_violations(&pool->violations[i], tally->runs, violates, max_u64(sample.requests, 1));
+        count_run_once(&pool->beyond[i], tally->runs, violates);
+        count_run_once(&pool->beyond_or_open[i], tally->runs,
+                       violates || sample.kind == SAMPLE_AT_LEAST);
+    }
     if (sample.requests) {
         time_counts_add_ms(&pool->requests, sample.value, sample.requests);
         return;
@@ -116,6 +131,8 @@ static void objectives_add_run(struct objective_tally *tally, const struct run *
     tally->runs++;
     tally->open_states |= run->account.open;
     tally->lasting_harms |= run->account.open & run->account.harms;
+    if (harms_have(run->account.harms, HARM_data_lost))
+        lost_writes_add(&tally->lost, lost_writes_of_run(run->measures));
     tally->leader_failed |= measures_episodes(run->measures, &outages) > 1;
     tally->partitions_failed |=
         tally->scenario->objectives.count &&
@@ -270,6 +287,7 @@ static void compare_samples_with_limit(struct objective_answer *result,
     result->has_seed = result->samples > 0 && !statistic_is(statistic, "count");
     result->seed = low ? pool->lowest.seed : pool->highest.seed;
     format_measured_value(result, metric, statistic, range.can_grow);
+    result->until_repaired = until_repaired;
     if (until_repaired)
         snprintf(result->value_text, sizeof result->value_text, UNTIL_REPAIRED_TEXT);
     if (!result->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
@@ -350,13 +368,28 @@ static void miss_if_repair_decided(struct objective_answer *result, const struct
                               metric->name)) ||
         (harms_have(tally->open_states, HARM_no_leader) &&
          metric_list_contains("availability leaderless_share", metric->name));
-    if (!decided || result->beyond || !unended_means_until_repaired(tally) ||
-        is_lower_bound(result->limit) != (metric->worse == WORSE_LOWER))
+    result->more_may_miss = decided && unended_means_until_repaired(tally) &&
+                            is_lower_bound(result->limit) == (metric->worse == WORSE_LOWER);
+    if (!result->more_may_miss || result->beyond)
         return;
     result->state = OBJECTIVE_MISSED;
-    result->beyond = true;
+    result->beyond = result->until_repaired = true;
     result->value = (struct value){0};
     snprintf(result->value_text, sizeof result->value_text, UNTIL_REPAIRED_TEXT);
+}
+
+static void count_runs_that_miss(struct objective_answer *result, const char *statistic,
+                                 const struct objective_tally *tally,
+                                 const struct objective_pool *pool)
+{
+    const struct bound *limit = result->limit;
+    bool is_upper = limit->op == BOUND_LE || limit->op == BOUND_LT;
+    if (statistic && !(is_upper && statistic_is(statistic, "max")) &&
+        !(is_lower_bound(limit) && statistic_is(statistic, "min")))
+        return;
+    const struct run_count *counts = result->until_repaired ? pool->beyond_or_open : pool->beyond;
+    result->runs = tally->runs;
+    result->runs_missed = max_u64(counts[limit - result->objective->bounds].count, result->beyond);
 }
 
 /* Decides whether the runs meet one limit of an objective, or why that cannot be decided. */
@@ -406,6 +439,10 @@ static void judge_objective_limit(struct objective_answer *result,
         compare_samples_with_limit(result, pool, ref.metric, statistic,
                                    unended_means_until_repaired(tally));
         miss_if_repair_decided(result, ref.metric, tally);
+        count_runs_that_miss(result, statistic, tally, pool);
+        result->of_requests = ref.metric->kind == METRIC_REQUEST;
+        if (strcmp(ref.metric->name, harm_at(HARM_data_lost)->metric) == 0)
+            result->lost = tally->lost;
         result->sample_unit = statistic ? sample_unit_of(&ref) : NULL;
     }
     uint64_t needed = objective_runs_needed(result->objective);

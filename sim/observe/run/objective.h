@@ -4,6 +4,7 @@
 #define SIM_OBSERVE_RUN_OBJECTIVE_H
 
 #include "sim/base/statistics.h"
+#include "sim/observe/harms/lost_writes.h"
 #include "sim/observe/run/waiting.h"
 
 enum objective_state { OBJECTIVE_MET, OBJECTIVE_UNDECIDED, OBJECTIVE_MISSED };
@@ -37,6 +38,13 @@ struct objective_answer {
     /* If the metric hides what the user probably wants to limit: why, and the metric that shows it.
      * Otherwise NULL. This makes a passing verdict amber. */
     const char *caution, *suggested_metric;
+    /* If the limit applies to every run: their number, and how many of them miss it. Both are 0 for
+     * a mean, a percentile or a count. */
+    uint64_t runs, runs_missed;
+    bool more_may_miss;      /* in further runs, only the repair of a fault kept the limit */
+    bool until_repaired;     /* the value is unknown, because it depends on the repair */
+    bool of_requests;        /* an unknown value otherwise means that requests failed */
+    struct lost_writes lost; /* of all runs, if the metric is data.lost */
 };
 
 /* The results for all objectives, in the scenario's order; {0} if there are no objectives. There is
@@ -62,6 +70,7 @@ struct objective_tally {
     bool leader_failed, partitions_failed;
     uint32_t open_states;   /* account.open of all runs */
     uint32_t lasting_harms; /* the harms that some run still had at its end */
+    struct lost_writes lost;
 };
 
 /* Returns true if every time that has only a lower bound in these runs lasted until a repair. */

@@ -245,7 +245,7 @@ void explore_page(const struct explore_report *report, FILE *out)
     struct doc doc = doc_terminal();
     const char *subject = report->file ? str("%s: %s", str_escaped(report->file), report->searched)
                                        : str("%s on random clusters", report->searched);
-    head_print(&(struct head){.judgement = explore_judgement(report), .subject = subject}, &doc);
+    head_print(&(struct head){.judgement = explore_judgement(report), .ran = subject}, &doc);
     if (report->scenario)
         DOC_SAY(&doc, settings_caveat(report->scenario));
     print_found(report, &doc);

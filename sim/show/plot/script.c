@@ -127,9 +127,12 @@ static struct strs subtitle_lines(const struct report *report)
     if (report->brief)
         return (struct strs){0};
     struct judgement judgement = run_judgement(run);
-    const char *all =
-        caption_with_short_names(run->scenario, JOIN("; ", judgement_line(&judgement),
-                                                     strs_join(run_further_harms(run), "; ")));
+    const struct findings further = run_further_harms(run);
+    struct strs harms = {0};
+    for (size_t i = 0; i < further.count; i++)
+        strs_add(&harms, further.items[i].words);
+    const char *all = caption_with_short_names(
+        run->scenario, JOIN("; ", judgement_line(&judgement), strs_join(harms, "; ")));
     return wrapped(all, PLOT_RIGHT - MARGIN);
 }
 

@@ -187,22 +187,22 @@ static const char *unclean_topics_text(const struct scenario *scenario)
 static const char *telling_settings(const struct scenario *scenario)
 {
     static const char *const acks[] = {[ACKS_NONE] = "0", [ACKS_LEADER] = "1", [ACKS_ALL] = "all"};
-    const char *producers = "", *clients = "";
+    struct strs producers = {0}, clients = {0};
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         const char *one = IF(client->kind == CLIENT_PRODUCES, "acks=%s and a timeout of %s",
                              acks[client->acks], rounded_time(client->timeout_ns));
-        producers = strstr(producers, one) ? producers : JOIN(", or ", producers, one);
+        strs_add_once(&producers, one);
         one = IF(!client_uses_topic(client) && client->timeout_given, "a timeout of %s",
                  rounded_time(client->timeout_ns));
-        clients = strstr(clients, one) ? clients : JOIN(", or ", clients, one);
+        strs_add_once(&clients, one);
     }
     return JOIN("; ", IF(!usual_node(scenario)->options.pre_vote, "no pre-vote"),
                 unclean_topics_text(scenario),
                 IF(scenario->elector, "elector timeout %s",
                    rounded_time(scenario->elector_options.timeout_ns)),
-                IF(*producers, "producers with %s", producers),
-                IF(*clients, "clients with %s", clients));
+                IF(producers.count, "producers with %s", strs_join(producers, ", or ")),
+                IF(clients.count, "clients with %s", strs_join(clients, ", or ")));
 }
 
 const char *scenario_subject(const struct scenario *scenario, const char *seeds,

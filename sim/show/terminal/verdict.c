@@ -1,5 +1,4 @@
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/outage.h"
@@ -24,7 +23,8 @@ static const char *liveness_caveat(const struct run *run)
         return str("liveness was violated: %s", reason);
     if (!run->liveness_holds && run->cluster->stream->judge.broken && run->cluster->stream->stopped)
         return "the run stopped at the violation, so liveness was not checked";
-    return IF(!run->liveness_holds && !strstr(run->why, reason),
+    /* The verdict on a run without any leader says why none was required. */
+    return IF(!run->liveness_holds && !run_is_undecided_without_leader(run),
               "liveness was not checked at the end, because %s", reason);
 }
 
@@ -34,19 +34,20 @@ struct head run_head(const struct report *report)
     const struct account *account = &run->account;
     const struct objective_answers answers = run_objectives(run);
     struct head head = {.judgement = run_judgement(run),
-                        .subject =
+                        .ran =
                             str("%s%s, seed %" PRIu64 ", %s", scenario_title(run->scenario),
                                 IF(report->live, ", live"), run->seed, str_span(run->duration_ns)),
-                        .faults_of = run->scenario,
-                        .findings = run_further_harms(run)};
+                        .faults_of = run->scenario};
+    head.findings = run_further_harms(run);
     for (uint32_t left = account->harms & ~harms_implied(account->harms) & account->expected;
          left;) {
         const char *limit =
             account_limit_text(run->scenario, harms_pop_most_serious(&left, account->outweighed));
-        strs_add(&head.findings, limit + (*limit == ' '));
+        findings_add_caveat(&head.findings, limit + (*limit == ' '));
     }
-    strs_add(&head.findings, liveness_caveat(run));
-    strs_add(&head.findings, IF(run->verdict == VERDICT_UNDECIDED, "%s", run->why));
+    findings_add_caveat(&head.findings, liveness_caveat(run));
+    if (run->verdict == VERDICT_UNDECIDED && head.judgement.word != JUDGED_UNDECIDED)
+        findings_add_caveat(&head.findings, run->why);
     objective_rows_add(&head.objectives, &answers, NULL);
     return head;
 }

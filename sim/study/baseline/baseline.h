@@ -221,8 +221,8 @@ void baseline_excuse_sweep(const struct baseline_check *check, struct sweep *swe
 
 /* ---- findings.c ---- */
 
-/* Prints what became worse or better, except what the reason `verdict` says. */
-void baseline_write_changes(const struct baseline_check *check, const char *verdict,
+/* Prints what became worse or better, except what `verdict` tells. */
+void baseline_write_changes(const struct baseline_check *check, const struct judgement *verdict,
                             struct doc *doc);
 /* Returns the name of the harm, or the metric and its statistic, that became worse. */
 const char *baseline_worst_regression_text(const struct baseline_check *check);
@@ -241,8 +241,8 @@ struct side_name {
 struct side_name baseline_side_name(const struct baseline_check *check, uint32_t side);
 /* Returns why a side's runs violate safety or liveness, or do not repeat. */
 const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side);
-/* Returns the reason for check->verdict, without a verdict's word or the scenario's name. */
-const char *baseline_reason(const struct baseline_check *check);
+/* Returns the judgement for check->verdict. Its reason lacks the scenario's name. */
+struct judgement judge_change_from_baseline(const struct baseline_check *check);
 /* These two also consider the objectives. */
 enum light baseline_light(const struct baseline_check *check);
 struct judgement baseline_judgement(const struct baseline_check *check);

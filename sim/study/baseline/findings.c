@@ -2,28 +2,28 @@
  * metrics that decided the verdict are named. The JSON output has all changes. */
 #include <inttypes.h>
 #include <math.h>
-#include <string.h>
 
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/batch/batch.h"
 
-/* `verdict` is the reason that the reader has already seen. */
+/* `verdict` is what the reader has already seen. */
 struct findings_out {
     struct doc *doc;
-    const char *verdict;
+    const struct judgement *verdict;
 };
 
 /* Prints the sentence unless the verdict has it, and then the detail. */
-static void write_detailed(struct findings_out out, const char *label, const char *words,
+static void write_detailed(struct findings_out out, const char *label, struct finding finding,
                            const char *detail)
 {
-    DOC_SAY(out.doc, JOIN(". ", strstr(out.verdict, words) ? "" : words, detail),
+    DOC_SAY(out.doc,
+            JOIN(". ", judgement_tells(out.verdict, finding.subject) ? "" : finding.words, detail),
             .label = str("    %s", label), .indent = 11);
 }
 
 static void write_finding(struct findings_out out, const char *label, const char *words)
 {
-    write_detailed(out, label, words, "");
+    write_detailed(out, label, (struct finding){.words = words}, "");
 }
 
 /* Returns a sentence that names the failover phase that changed most, in the same direction as the
@@ -47,7 +47,8 @@ static void write_metric_change(struct findings_out out, const struct change_ver
     const struct comparison *phased = c, *end = verdict->comparisons + verdict->count;
     while (phased < end && !(phased->has_phases && phased->verdict == c->verdict))
         phased++;
-    write_detailed(out, rating_name(c->verdict), compare_text(c),
+    write_detailed(out, rating_name(c->verdict),
+                   (struct finding){compare_text(c), subject_of_comparison(c)},
                    phased < end ? most_changed_phase_text(phased) : "");
 }
 
@@ -69,7 +70,9 @@ static void write_changes(const struct baseline_check *check, enum rating rating
         implied |= row < HARM_COUNT ? harms_implied(1U << row) : 0;
         const char *example = IF(change->runs[1] || change->against[1],
                                  "Seed %" PRIu64 " is an example.", change->seed);
-        write_detailed(out, label, harm_change_text(harms, row, before), example);
+        write_detailed(
+            out, label,
+            (struct finding){harm_change_text(harms, row, before), harm_row_subject(row)}, example);
     }
     /* Print inconclusive metrics only if they left the check undecided. A check can pass despite
      * such metrics if the scenario is unchanged or a harm is fixed. */
@@ -117,7 +120,7 @@ static const char *compared_sides_text(const struct baseline_check *check)
                     : "Changes since the version of raftsim that saved the baseline:";
 }
 
-void baseline_write_changes(const struct baseline_check *check, const char *verdict,
+void baseline_write_changes(const struct baseline_check *check, const struct judgement *verdict,
                             struct doc *doc)
 {
     const struct findings_out out = {doc, verdict};
@@ -128,7 +131,10 @@ void baseline_write_changes(const struct baseline_check *check, const char *verd
         doc_print(doc,
                   "    The model changed too. Fix this first, then save the baseline again.\n");
     DOC_SAY(doc, compared_sides_text(check), .indent = 4);
-    if (change->reason > REASON_TRADED_HARMS)
+    /* A pass may have the same subject, but never gives the reason's words. */
+    if (change->reason > REASON_TRADED_HARMS &&
+        !(check->verdict == VERDICT_EXPECTATION &&
+          judgement_tells(out.verdict, change_reason_subject(change))))
         write_finding(out, "reason", text_of(&change->reason_words));
     write_finding(out, "unsure", describe_untested_settings(&change->unexercised));
     for (size_t i = 0; i < countof(order); i++)

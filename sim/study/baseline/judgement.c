@@ -33,7 +33,8 @@ const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side)
                : str("a safety rule was violated (%s)", runs->sides[side].rule);
 }
 
-static const char *why_passed(const struct baseline_check *check)
+/* This function and the next also store what their words describe. */
+static const char *why_passed(const struct baseline_check *check, struct subjects *told)
 {
     const char *seeds = str_counted(check->runs->done, "seed");
     if (check->same_runs)
@@ -44,32 +45,42 @@ static const char *why_passed(const struct baseline_check *check)
         return str("better than the %s, %s", baseline_side_name(check, check->before).label, seeds);
     if (check->change.rating == RATING_UNSAFE)
         return "safety violations did not increase; times are not compared";
-    if (check->change.rating == RATING_MIXED && check->change.too_short.count)
+    if (check->change.rating == RATING_MIXED && check->change.too_short.count) {
+        subjects_add(told, subject_of_comparison(check->change.deciding));
         return compare_text(check->change.deciding);
+    }
     return str("no significant regression above %s %%, %s", str_number(100 * check->tolerance, 2),
                seeds);
 }
 
-static const char *warning_text(const struct baseline_check *check)
+static const char *warning_text(const struct baseline_check *check, struct subject *subject)
 {
     const struct change_verdict *change = &check->change;
     const struct harm_comparison *harms = &change->harms;
     uint32_t row =
         harms->harms[1] ? harms_most_serious(harms->harms[1], harms->outweighed) : ROW_MISSED;
-    if (has_harm_after_change(harms))
+    if (has_harm_after_change(harms)) {
+        *subject = harm_row_subject(row);
         return harm_change_text(harms, row, before_text(check));
-    if (change->veto.count)
+    }
+    if (change->veto.count) {
+        *subject = (struct subject){.kind = SUBJECT_TIMEOUT};
         return "the shorter timeout may depose healthy leaders";
+    }
     bool is_outweighed = change->against && change->deciding->verdict == RATING_BETTER;
-    if (change_has_caveat(change))
-        return compare_text(is_outweighed ? change->against : change->deciding);
+    if (change_has_caveat(change)) {
+        const struct comparison *cost = is_outweighed ? change->against : change->deciding;
+        *subject = subject_of_comparison(cost);
+        return compare_text(cost);
+    }
     if (check->upgrade.count)
         return "this version of raftsim gives other results; save the baseline again";
     if (harms->excused)
         return str("%s " EXCUSED_PREDICATE, format_runs_out_of_total(harms->excused, harms->seeds));
-    return objectives_amber_reason(&check->objectives)
-               ? objective_reason_text(deciding_objective(&check->objectives))
-               : "";
+    if (!objectives_amber_reason(&check->objectives))
+        return "";
+    *subject = subject_of_objective(NULL, deciding_objective(&check->objectives));
+    return objective_reason_text(deciding_objective(&check->objectives));
 }
 
 enum light baseline_light(const struct baseline_check *check)
@@ -80,27 +91,38 @@ enum light baseline_light(const struct baseline_check *check)
                         *default_elector_warning(check->given));
 }
 
-const char *baseline_reason(const struct baseline_check *check)
+struct judgement judge_change_from_baseline(const struct baseline_check *check)
 {
+    struct judgement own = {
+        .word = judgement_word_for(verdict_status(check->verdict), baseline_light(check))};
     if (check->verdict == VERDICT_UNDECIDED)
-        return check->why;
-    if (check->verdict == VERDICT_EXPECTATION)
-        return SENTENCES(str("worse than the baseline: %s.",
-                             change_loss_text(&check->change, before_text(check))),
-                         change_tolerance_text(&check->change));
+        return judgement_of(own.word, check->why);
+    if (check->verdict == VERDICT_EXPECTATION) {
+        const struct judgement loss = describe_change_loss(&check->change, before_text(check));
+        return judgement_around(loss, own.word,
+                                SENTENCES(str("worse than the baseline: %s.", loss.reason),
+                                          change_tolerance_text(&check->change)));
+    }
     if (check->verdict != VERDICT_PASS)
-        return str("%s", text_of(&check->failure));
-    return str("%s%s", why_passed(check),
-               IF(baseline_light(check) == LIGHT_AMBER, ", but %s",
-                  JOIN("; ", default_elector_warning(check->given), warning_text(check))));
+        return judgement_about(subject_of_failed_runs(check->verdict, NULL), own.word,
+                               text_of(&check->failure));
+    const char *passed = why_passed(check, &own.also);
+    own.reason = str(
+        "%s%s", passed,
+        IF(baseline_light(check) == LIGHT_AMBER, ", but %s",
+           JOIN("; ", default_elector_warning(check->given), warning_text(check, &own.subject))));
+    return own;
 }
 
 struct judgement baseline_judgement(const struct baseline_check *check)
 {
     enum verdict verdict = objectives_verdict(&check->objectives, check->verdict);
-    const char *reason = verdict == check->verdict
-                             ? baseline_reason(check)
-                             : objective_reason_text(deciding_objective(&check->objectives));
-    return judgement_of(judgement_word_for(verdict_status(verdict), baseline_light(check)),
-                        str("%s: %s", check->given->name, reason));
+    const struct objective_answer *answer = deciding_objective(&check->objectives);
+    const struct judgement own =
+        verdict == check->verdict
+            ? judge_change_from_baseline(check)
+            : (struct judgement){.reason = objective_reason_text(answer),
+                                 .subject = subject_of_objective(NULL, answer)};
+    return judgement_around(own, judgement_word_for(verdict_status(verdict), baseline_light(check)),
+                            str("%s: %s", check->given->name, own.reason));
 }

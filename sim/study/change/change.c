@@ -379,6 +379,12 @@ enum verdict change_gate(const struct change_verdict *verdict)
     return pass_if_only_issue_is_timeout(verdict, gate_verdict_for(verdict->rating));
 }
 
+bool change_trades_data(const struct change_verdict *verdict)
+{
+    return verdict->rating != RATING_UNSAFE && !verdict->harms.rows[HARM_safety].runs[1] &&
+           (keeps_data_offline(&verdict->harms, 0) || keeps_data_offline(&verdict->harms, 1));
+}
+
 bool change_has_caveat(const struct change_verdict *verdict)
 {
     return has_harm_after_change(&verdict->harms) || change_has_cost(verdict);

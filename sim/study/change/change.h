@@ -27,6 +27,9 @@ struct change_verdict {
     enum rating rating;
     enum change_reason reason;
     struct text reason_words; /* the reason as text, such as "the objective ... is now met" */
+    /* For REASON_OBJECTIVE: one that only B meets, and one that only A meets. Either may be empty.
+     */
+    struct subject gained, missed;
     struct harm_comparison harms;
     /* How often A (the original scenario) and B (the changed one) replace a healthy leader. The
      * rates are filled in only if `reason` is REASON_NEEDLESS and `too_short` is empty. If
@@ -94,6 +97,9 @@ bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
 /* Returns true if the share of failed requests rose by more than the tolerance in percentage
  * points. No gain outweighs that. */
 bool change_fails_far_more_requests(const struct change_verdict *verdict);
+/* Returns true if one side keeps data offline that the other destroys. People must weigh that,
+ * whatever the rating is. */
+bool change_trades_data(const struct change_verdict *verdict);
 /* Returns true if a change has a risky shorter timeout, or a regression that a gain outweighs. */
 bool change_has_cost(const struct change_verdict *verdict);
 /* Returns true if a passing change deserves a warning: for a cost, a harm or a failed check. */
@@ -134,8 +140,6 @@ enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating ratin
 enum rating weigh_objectives(struct change_verdict *verdict, enum rating rating,
                              const struct objective_answers *before,
                              const struct objective_answers *after);
-/* Returns the words with which its reason begins to describe this objective. */
-const char *flipped_objective_lead(const struct objective_answer *answer);
 
 /* Lets a change pass a CI gate if its only drawback comes from the choice of timeout. Returns
  * VERDICT_PASS in two cases, and `otherwise` in all others:
@@ -146,11 +150,17 @@ enum verdict pass_if_only_issue_is_timeout(const struct change_verdict *verdict,
 
 /* ---- words.c ---- */
 
-/* Returns why a change is WORSE, without a full stop. `before` is the phrase for the old
- * scenario, such as "under A". */
-const char *change_loss_text(const struct change_verdict *verdict, const char *before);
-/* Returns the verdict's `reason` and any result that points the other way, without a full stop. */
-const char *change_reason_text(const struct change_verdict *verdict, const char *before);
+struct subject subject_of_comparison(const struct comparison *c);
+/* Returns what the verdict's `reason` is about, which is empty for REASON_NONE. */
+struct subject change_reason_subject(const struct change_verdict *verdict);
+
+/* The next two return judgements without a word, whose reasons have no full stop. `before` is the
+ * phrase for the old scenario, such as "under A". */
+
+/* Returns why a change is WORSE. */
+struct judgement describe_change_loss(const struct change_verdict *verdict, const char *before);
+/* Returns the verdict's `reason` and any result that points the other way. */
+struct judgement describe_change_reason(const struct change_verdict *verdict, const char *before);
 /* Returns what offsets the slower scenario's longer times, and so makes the verdict MIXED: a harm
  * that the slower scenario avoids, or the faster scenario's risky timeout. Returns "" if
  * neither applies. There is no full stop. */

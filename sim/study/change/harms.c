@@ -222,6 +222,17 @@ static void tally_ack_strength(struct harm_comparison *comparison, const struct 
     tally_harm(&comparison->acks, has, worse, seed);
 }
 
+static void tally_lost_writes(struct harm_comparison *comparison, const struct pair *pair)
+{
+    for (int side = 0; side < 2; side++) {
+        const struct lost_writes own = pair->accounts[side]->lost,
+                                 other = pair->accounts[!side]->lost;
+        lost_writes_add(&comparison->lost[side], own);
+        comparison->keeps_offline[side] +=
+            own.destroyed < other.destroyed && own.offline > other.offline;
+    }
+}
+
 /* Adds one seed's runs of both scenarios to the counts for each harm. A serious harm can hide a
  * lesser one: a cluster that broke safety has stopped, for example. So if a run avoids a serious
  * harm of the other run, or has less than half as much of that harm, its lesser harms do not count
@@ -364,6 +375,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         count_harms_of_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
         if (first->plan)
             tally_ack_strength(&comparison, &pair, runs->first + second->shift + job);
+        tally_lost_writes(&comparison, &pair);
         comparison.excused += pair.accounts[1]->excused != 0;
         comparison.seeds++;
     }
@@ -402,7 +414,21 @@ uint32_t harms_added(const struct harm_comparison *comparison)
     return added;
 }
 
+bool keeps_data_offline(const struct harm_comparison *comparison, int side)
+{
+    const uint64_t *seeds = comparison->keeps_offline;
+    return seeds[side] && (!comparison->lost[side].destroyed ||
+                           sign_test_rejects(seeds[!side], seeds[side], TAIL_DOUBT));
+}
+
 /* ---- in words ---- */
+
+struct subject harm_row_subject(uint32_t row)
+{
+    if (row >= ROW_MISSED)
+        return (struct subject){.kind = row == ROW_MISSED ? SUBJECT_FAILED_CHECKS : SUBJECT_NONE};
+    return subject_of_harm(NULL, row);
+}
 
 const char *harm_row_name(uint32_t row)
 {
@@ -491,23 +517,35 @@ static const char *amounts_text(const struct harm_comparison *comparison, uint32
                IF(row != ROW_MISSED, " (see --metric %s)", metric_showing_harm(comparison, row)));
 }
 
+/* Completes "3 runs ..." for one side, 0 or 1. */
+static const char *predicate_of(const struct harm_comparison *comparison, uint32_t row, int side)
+{
+    return row == ROW_MISSED ? "failed a check"
+                             : harm_phrase_with_split(row, runs_failed_library(comparison->runs),
+                                                      comparison->lost[side]);
+}
+
 const char *harm_change_text(const struct harm_comparison *comparison, uint32_t row,
                              const char *before)
 {
     const struct harm_change *change = &comparison->rows[row];
     uint64_t a = change->runs[0], b = change->runs[1], seeds = comparison->seeds;
-    const char *predicate = row == ROW_MISSED
-                                ? "failed a check"
-                                : harm_summary_phrase(row, runs_failed_library(comparison->runs));
     /* Avoid the double negative "no run ended without a leader". */
     if (change->rating == RATING_BETTER && a && !b)
         return str("%s %s %s, and none did after the change", format_runs_out_of_total(a, seeds),
-                   before, predicate);
+                   before, predicate_of(comparison, row, 0));
     const char *remark = row == ROW_MISSED ? IF(b, " (%s)", failed_check_names(comparison))
                                            : IF(b && !change->unexpected, " (expected)");
-    return JOIN(", ", str("%s %s%s", format_runs_out_of_total(b, seeds), predicate, remark),
-                str("%s %s%s %s", a && a == b ? "as did" : "compared with",
-                    IF(a == seeds && a > 1, "all "), a ? str_count(a) : "none", before),
+    const struct lost_writes *lost = comparison->lost;
+    bool is_loss = row == HARM_data_lost;
+    bool is_alike =
+        !is_loss || lost_writes_are_all_offline(lost[0]) == lost_writes_are_all_offline(lost[1]);
+    return JOIN(", ",
+                str("%s %s%s", format_runs_out_of_total(b, seeds), predicate_of(comparison, row, 1),
+                    remark),
+                str("%s %s%s %s%s", a && a == b && is_alike ? "as did" : "compared with",
+                    IF(a == seeds && a > 1, "all "), a ? str_count(a) : "none", before,
+                    is_loss ? lost_writes_note(lost[0]) : ""),
                 amounts_text(comparison, row));
 }
 

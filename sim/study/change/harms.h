@@ -3,6 +3,7 @@
 #ifndef SIM_STUDY_CHANGE_HARMS_H
 #define SIM_STUDY_CHANGE_HARMS_H
 
+#include "sim/show/judgement.h"
 #include "sim/study/change/comparison.h"
 
 /* A comparison has one row per enum harm_id, followed by one row for failed checks. */
@@ -33,6 +34,9 @@ struct harm_comparison {
     /* Counts the seeds on which one scenario stores records on fewer replicas than the other before
      * acknowledging them, as with acks=1 instead of acks=all. This does not affect `verdict`. */
     struct harm_change acks;
+    struct lost_writes lost[2];
+    /* For A and B, the seeds on which it destroys fewer writes, and leaves more offline. */
+    uint64_t keeps_offline[2];
     uint32_t ack_risk[2]; /* the highest enum ack_risk of A and of B */
     uint32_t harms[2];    /* bit sets of the harms in any run of A and of B */
     /* Bit set of the harms to rank below a long outage when choosing the most serious harm. Some
@@ -61,6 +65,11 @@ bool is_harm_made_worse(const struct harm_change *change, enum harm_id id, uint6
 /* Returns the bit set of the harms for which is_harm_made_worse is true. */
 uint32_t harms_added(const struct harm_comparison *comparison);
 
+/* Returns true if this side, 0 or 1, keeps writes that the other destroys, but only on nodes that
+ * stay down. data.lost counts both alike. */
+bool keeps_data_offline(const struct harm_comparison *comparison, int side);
+
+struct subject harm_row_subject(uint32_t row);
 /* Returns the identifier of the harm at this index in harm_comparison.rows, such as "data-lost".
  * The last index, ROW_MISSED, counts failed checks; its identifier is "expectations". */
 const char *harm_row_name(uint32_t row);

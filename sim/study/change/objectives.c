@@ -13,16 +13,11 @@ static bool same_limit(const struct objective_answer *one, const struct objectiv
            one->limit->op == other->limit->op && one->limit->number == other->limit->number;
 }
 
-const char *flipped_objective_lead(const struct objective_answer *answer)
-{
-    return str("the objective %s is now", objective_name_text(answer));
-}
-
 /* Describes the first objective that clearly flipped between met and missed and is now in `state`.
- * Returns "" if there is none. */
+ * Returns "" if there is none, and otherwise sets `subject`. */
 static const char *describe_flipped_objective(const struct objective_answers *before,
                                               const struct objective_answers *after,
-                                              enum objective_state state)
+                                              enum objective_state state, struct subject *subject)
 {
     for (uint32_t i = 0; i < after->count; i++)
         for (uint32_t j = 0; j < before->count; j++) {
@@ -31,8 +26,12 @@ static const char *describe_flipped_objective(const struct objective_answers *be
             if (now->state != state || old->state == state || old->state == OBJECTIVE_UNDECIDED ||
                 now->too_close || old->too_close || !same_limit(now, old))
                 continue;
-            return str("%s %s (%s instead of %s)", flipped_objective_lead(now),
-                       objective_state_name(state), now->value_text, old->value_text);
+            *subject = subject_of_objective(NULL, now);
+            const struct objective_answer *missed = state == OBJECTIVE_MISSED ? now : old;
+            return str("the objective %s is now %s%s (%s instead of %s%s)",
+                       objective_name_text(now), objective_state_name(state),
+                       now == missed ? objective_notes_text(now) : "", now->value_text,
+                       old->value_text, IF(missed->runs > 1, " in the worst run"));
         }
     return "";
 }
@@ -88,8 +87,9 @@ enum rating weigh_objectives(struct change_verdict *verdict, enum rating so_far,
     enum rating data = data_safety_verdict(&verdict->harms);
     if (data_outranks_objectives(verdict))
         return so_far;
-    const char *gained = describe_flipped_objective(before, after, OBJECTIVE_MET);
-    const char *lost = describe_flipped_objective(before, after, OBJECTIVE_MISSED);
+    const char *gained = describe_flipped_objective(before, after, OBJECTIVE_MET, &verdict->gained);
+    const char *lost =
+        describe_flipped_objective(before, after, OBJECTIVE_MISSED, &verdict->missed);
     enum rating rating = RATING_UNSURE;
     if (*lost && (*gained || data == RATING_BETTER))
         rating = RATING_MIXED;

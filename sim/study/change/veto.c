@@ -37,13 +37,13 @@ static enum rating rated_by_needless_elections(struct change_verdict *verdict, e
                                                  : "fall";
     bool is_bound = rating == RATING_BETTER && after->method == NEEDLESS_UNKNOWN &&
                     isfinite(after->bounds.high);
-    const char *to =
-        is_bound ? str("at most %s", per_month(after->bounds.high)) : needless_rate_text(after);
+    const char *to = is_bound ? str("at most %s", per_month(after->bounds.high))
+                              : needless_rate_text(after, true);
     const char *cause =
         IF(rating == RATING_WORSE && *after->cause, ", mostly due to %s", after->cause);
     change_set_reason(verdict, REASON_NEEDLESS,
                       str("needless elections per month %s from %s to %s (limit: %s)%s", verb,
-                          needless_rate_text(before), to, per_month(limit), cause));
+                          needless_rate_text(before, true), to, per_month(limit), cause));
     return rating;
 }
 

@@ -333,35 +333,71 @@ static const struct comparison *first_rated(const struct change_verdict *verdict
     return NULL;
 }
 
-const char *change_reason_text(const struct change_verdict *verdict, const char *before)
+struct subject subject_of_comparison(const struct comparison *c)
+{
+    return (struct subject){.kind = SUBJECT_METRIC, .measure = c->runs->metrics[c->metric].name};
+}
+
+struct subject change_reason_subject(const struct change_verdict *verdict)
+{
+    switch (verdict->reason) {
+    case REASON_TRADED_HARMS:
+        return harm_row_subject(harms_first_in_table(verdict->avoided));
+    case REASON_OBJECTIVE:
+        return verdict->missed.kind ? verdict->missed : verdict->gained;
+    case REASON_NEEDLESS:
+    case REASON_RARE_HEARTBEATS:
+        return (struct subject){.kind = SUBJECT_TIMEOUT};
+    case REASON_COPIES:
+        return (struct subject){.kind = SUBJECT_ACKS};
+    case REASON_FAILED_REQUESTS:
+        return subject_of_comparison(verdict->failures);
+    case REASON_WAITING:
+    case REASON_NONE:
+        break;
+    }
+    return (struct subject){0};
+}
+
+struct judgement describe_change_reason(const struct change_verdict *verdict, const char *before)
 {
     const struct harm_comparison *harms = &verdict->harms;
-    const char *reason =
-        verdict->reason == REASON_TRADED_HARMS
-            ? harm_change_text(harms, harms_first_in_table(verdict->avoided), before)
-            : str("%s", text_of(&verdict->reason_words));
+    struct judgement told = {
+        .reason = verdict->reason == REASON_TRADED_HARMS
+                      ? harm_change_text(harms, harms_first_in_table(verdict->avoided), before)
+                      : str("%s", text_of(&verdict->reason_words)),
+        .subject = change_reason_subject(verdict)};
+    if (verdict->reason == REASON_OBJECTIVE)
+        subjects_add(&told.also, verdict->gained);
     bool weaker = verdict->reason == REASON_COPIES && harms->acks.rating != RATING_BETTER;
     if ((weaker && verdict->rating != RATING_MIXED) || verdict->reason == REASON_FAILED_REQUESTS ||
         verdict->reason == REASON_WAITING)
-        return reason;
+        return told;
     bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
+    uint32_t row = harms_headline_row(harms);
     const struct comparison *other = first_rated(
         verdict, weaker || verdict->rating == RATING_WORSE ? RATING_BETTER : RATING_WORSE);
     /* A time says more than the name of a failed check. */
-    if (other && (!by_harm || harms_headline_row(harms) == ROW_MISSED))
-        return contrasted(reason, verdict->rating, other);
-    return by_harm ? str("%s; but %s", reason,
-                         harm_change_text(harms, harms_headline_row(harms), before))
-                   : reason;
+    if (other && (!by_harm || row == ROW_MISSED)) {
+        told.reason = contrasted(told.reason, verdict->rating, other);
+        subjects_add(&told.also, subject_of_comparison(other));
+    } else if (by_harm) {
+        told.reason = str("%s; but %s", told.reason, harm_change_text(harms, row, before));
+        subjects_add(&told.also, harm_row_subject(row));
+    }
+    return told;
 }
 
-const char *change_loss_text(const struct change_verdict *verdict, const char *before)
+struct judgement describe_change_loss(const struct change_verdict *verdict, const char *before)
 {
+    uint32_t row = harms_headline_row(&verdict->harms);
     if (verdict->reason)
-        return change_reason_text(verdict, before);
+        return describe_change_reason(verdict, before);
     if (verdict->harms.verdict == RATING_WORSE)
-        return harm_change_text(&verdict->harms, harms_headline_row(&verdict->harms), before);
-    return compare_text(verdict->deciding);
+        return (struct judgement){.reason = harm_change_text(&verdict->harms, row, before),
+                                  .subject = harm_row_subject(row)};
+    return (struct judgement){.reason = compare_text(verdict->deciding),
+                              .subject = subject_of_comparison(verdict->deciding)};
 }
 
 const char *change_offset_text(const struct change_verdict *verdict, const char *before)
@@ -388,7 +424,7 @@ const char *change_finding_text(const struct change_verdict *verdict, const stru
 {
     bool decides = c == verdict->deciding;
     if (decides && verdict->reason)
-        return str("%s.", change_reason_text(verdict, "under A"));
+        return str("%s.", describe_change_reason(verdict, "under A").reason);
     const struct rate *broken = &c->rates[RATE_BROKEN];
     if (broken->sides[1].hits ||
         (broken->sides[0].hits && c->verdict == RATING_BETTER && !c->tolerance.without_churn))

@@ -43,7 +43,7 @@ static uint32_t example_side(const struct runs *runs, enum verdict verdict)
     return 0;
 }
 
-const char *failed_runs_text(const struct compare_report *report, enum verdict verdict)
+static const char *failed_runs_text(const struct compare_report *report, enum verdict verdict)
 {
     const struct runs *runs = report->runs;
     const char *words = verdict == VERDICT_SAFETY      ? compare_unsafe_words(runs)
@@ -64,6 +64,14 @@ const char *failed_runs_text(const struct compare_report *report, enum verdict v
         IF(verdict == VERDICT_NONDETERMINISTIC, "Your code may keep state between runs."),
         IF(verdict == VERDICT_UNDECIDED,
            "These runs had no leader, reached a limit, or had a fault that hit nothing."));
+}
+
+struct judgement judge_failed_runs(const struct compare_report *report, enum verdict verdict)
+{
+    const char *rule = report->runs->sides[example_side(report->runs, verdict)].rule;
+    return judgement_about(subject_of_failed_runs(verdict, rule),
+                           judgement_word_for(verdict_status(verdict), LIGHT_RED),
+                           failed_runs_text(report, verdict));
 }
 
 const char *describe_unfinished_runs(const struct runs *runs)

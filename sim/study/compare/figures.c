@@ -46,10 +46,9 @@ static struct result_summary summarise_needless_elections(const struct change_ve
                                      .result = rating_name(change->rating)};
     for (int side = 0; side < 2; side++) {
         const struct needless *needless = &change->needless[side];
-        const char *words = needless_rate_text(needless), *interval = strstr(words, " [");
-        summary.values[side] =
-            (struct value){.known = interval != NULL, .number = needless->rate * DAYS_A_MONTH};
-        summary.texts[side] = interval ? str("%.*s", (int)(interval - words), words) : words;
+        summary.values[side] = (struct value){.known = needless_has_rate(needless),
+                                              .number = needless->rate * DAYS_A_MONTH};
+        summary.texts[side] = needless_rate_text(needless, false);
     }
     return summary;
 }

@@ -238,6 +238,16 @@ const char *describe_comparison_finding(const struct compare_report *report,
                      effect_on_checks(change, finding->comparison));
 }
 
+static void add_lost_writes_rows(const struct lost_writes lost[2], struct grid *grid)
+{
+    if (lost[0].unknown || lost[1].unknown || !(lost[0].runs + lost[1].runs))
+        return;
+    GRID_ROW(grid, "- writes destroyed, in total", str_count(lost[0].destroyed),
+             str_count(lost[1].destroyed), "");
+    GRID_ROW(grid, "- writes only on nodes that stay down", str_count(lost[0].offline),
+             str_count(lost[1].offline), "");
+}
+
 void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc)
 {
     struct grid grid = {.indent = 2,
@@ -254,6 +264,8 @@ void add_harm_comparison_table(const struct compare_report *report, uint32_t sid
             GRID_ROW(&grid, harm_row_title(row), str_count(change->runs[0]),
                      str_count(change->runs[1]),
                      change->rating == RATING_SAME ? "" : rating_name(change->rating));
+        if (row == HARM_data_lost)
+            add_lost_writes_rows(harms->lost, &grid);
     }
     doc_grid(doc, &grid);
 }

@@ -1,18 +1,19 @@
 /* Fills the head of a comparison of two scenarios. */
-#include <string.h>
-
 #include "sim/base/interrupt.h"
 #include "sim/scenario/edits.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/compare/report.h"
 
 /* The reason has both values of an objective that only one side meets. */
-static struct objective_rows without_flipped(struct objective_rows rows, const char *reason)
+static struct objective_rows without_flipped(struct objective_rows rows,
+                                             const struct change_verdict *change)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < rows.count; i++)
-        if (!strstr(reason, flipped_objective_lead(&rows.items[i].answer)))
+    for (size_t i = 0; i < rows.count; i++) {
+        const struct subject own = subject_of_objective(NULL, &rows.items[i].answer);
+        if (!subjects_are_same(&own, &change->gained) && !subjects_are_same(&own, &change->missed))
             rows.items[kept++] = rows.items[i];
+    }
     rows.count = kept;
     return rows;
 }
@@ -53,6 +54,8 @@ const char *compare_decision_hint(const struct compare_report *report, uint32_t 
                         ? b->change.rating != RATING_UNSURE &&
                               side_leader_changes(report, side) > side_leader_changes(report, 0)
                         : b->change.rating == RATING_MIXED;
+    if (change_trades_data(&b->change))
+        return "Only you can weigh destroyed data against an outage.";
     if (!is_trade || objectives_find(&b->objectives, OBJECTIVE_UNDECIDED))
         return "";
     return change_yields_to_objective(&b->change)
@@ -67,24 +70,22 @@ void compare_print_head(const struct compare_report *report, struct doc *doc)
     enum verdict stated = is_finished ? compare_worst_run(report->runs) : VERDICT_PASS;
     struct head head = {
         .judgement = compare_judgement(report),
-        .subject =
-            scenario_subject(&a->scenario, str_counted(report->runs->done, "seed"), doc->format),
+        .ran = scenario_subject(&a->scenario, str_counted(report->runs->done, "seed"), doc->format),
         .faults_of = &a->scenario,
         .changes = describe_scenario_changes(&a->scenario, &b->scenario, &b->settings),
         .changes_title = "Changed from A to B"};
-    head.objectives = without_flipped(objectives_of_sides(report), head.judgement.reason);
-    const char *unmet = first_unmet_objective(&b->objectives)
-                            ? objective_reason_text(deciding_objective(&b->objectives))
-                            : "";
-    head.deciding_words = starts_with(head.judgement.reason, unmet) ? unmet : NULL;
+    head.objectives = objectives_of_sides(report);
+    if (is_finished && stated == VERDICT_PASS && b->change.reason == REASON_OBJECTIVE)
+        head.objectives = without_flipped(head.objectives, &b->change);
     if (is_finished && head.judgement.word == JUDGED_UNDECIDED)
         head.decision = compare_decision_hint(report, 1);
     if (!head.changes.count)
-        strs_add(&head.findings, "No setting that raftsim simulates has changed.");
+        findings_add_caveat(&head.findings, "No setting that raftsim simulates has changed.");
     if (is_finished && stated == VERDICT_PASS)
         head.command = compare_next_command(report, 1);
     else /* each kind of failed run gets its command below */
-        strs_add(&head.findings, str("From A to B: %s", compare_side_reason(report, 1)));
+        findings_add_caveat(&head.findings,
+                            str("From A to B: %s", compare_side_judgement(report, 1).reason));
     head_print(&head, doc);
     compare_print_failures(report, stated, doc);
 }

@@ -1,4 +1,6 @@
 /* Decides a comparison's exit status and first line. */
+#include <string.h>
+
 #include "sim/base/interrupt.h"
 #include "sim/show/notes.h"
 #include "sim/study/compare/report.h"
@@ -15,6 +17,8 @@ enum verdict compare_exit_verdict(const struct compare_report *report)
 enum judgement_word compare_side_word(const struct variant *variant)
 {
     enum rating rating = variant->change.rating;
+    if (change_trades_data(&variant->change))
+        return JUDGED_UNDECIDED;
     bool is_better = rating == RATING_BETTER && !variant->change.veto.count;
     if ((is_better || rating == RATING_SAME) && *default_elector_warning(&variant->scenario))
         return JUDGED_WARN;
@@ -32,6 +36,12 @@ static const char *lead_in(const struct change_verdict *change, const struct com
     if (change->rating == RATING_UNSURE && change->undecided)
         return str("%s ended undecided under B. Also,",
                    format_runs_out_of_total(harms->undecided.runs[1], harms->seeds));
+    if (change_trades_data(change))
+        return keeps_data_offline(harms, 1)
+                   ? "this is a trade-off: B keeps acknowledged writes that A destroys, but on "
+                     "nodes that stay down;"
+                   : "this is a trade-off: B destroys acknowledged writes that A keeps on nodes "
+                     "that stay down;";
     if (change_is_unsafe_and_slower(change))
         return "times are longer, but";
     if (change->rating == RATING_MIXED && !change->veto.count)
@@ -42,17 +52,29 @@ static const char *lead_in(const struct change_verdict *change, const struct com
     return IF(change->rating == RATING_DIFFERS, "neither side is better:");
 }
 
-static const char *first_finding_text(const struct compare_report *report, uint32_t side)
+static struct judgement describe_first_finding(const struct compare_report *report, uint32_t side)
 {
     const struct change_verdict *change = &report->variants[side].change;
     const struct compare_finding *first = findings_in_order(report).items;
+    struct judgement told = {0};
     while (first->side != side)
         first++;
-    return SENTENCES(lead_in(change, first), compare_finding_reason(report, first),
-                     report->is_gate ? change_tolerance_text(change) : "");
+    if (first->kind == FOUND_HARMS)
+        told.subject = harm_row_subject(harms_headline_row(&change->harms));
+    else if (first->comparison == change->deciding && change->reason)
+        told = describe_change_reason(change, "under A");
+    else if (first->kind == FOUND_METRIC)
+        told.subject = subject_of_comparison(first->comparison);
+    if (change_trades_data(change)) {
+        subjects_add(&told.also, told.subject);
+        told.subject = subject_of_harm(NULL, HARM_data_lost);
+    }
+    told.reason = SENTENCES(lead_in(change, first), compare_finding_reason(report, first),
+                            report->is_gate ? change_tolerance_text(change) : "");
+    return told;
 }
 
-const char *compare_side_reason(const struct compare_report *report, uint32_t side)
+struct judgement compare_side_judgement(const struct compare_report *report, uint32_t side)
 {
     const struct variant *variant = &report->variants[side];
     const struct change_verdict *change = &variant->change;
@@ -69,16 +91,26 @@ const char *compare_side_reason(const struct compare_report *report, uint32_t si
         change->veto.count && !states_rate ? describe_risky_timeout(report, side) : "";
     bool veto_leads =
         *veto && !leads && change_gate(change) == VERDICT_PASS && change->rating != RATING_UNSAFE;
-    return SENTENCES(
-        IF(veto_leads, "%s Apart from that,", veto),
-        IF(leads, "%s;", objective_reason_text(deciding_objective(objectives))),
-        first_finding_text(report, side),
-        IF(follows, "Under B, %s.", objective_reason_text(deciding_objective(objectives))),
-        IF(*elector, "Under B, %s.", elector),
+    struct judgement judgement = describe_first_finding(report, side);
+    const struct objective_answer *answer = deciding_objective(objectives);
+    const char *unmet = leads || follows ? objective_reason_text(answer) : "";
+    if (leads || follows)
+        subjects_add(&judgement.also, subject_of_objective(NULL, answer));
+    if (leads || veto_leads) {
+        subjects_add(&judgement.also, judgement.subject);
+        judgement.subject =
+            leads ? subject_of_objective(NULL, answer) : (struct subject){.kind = SUBJECT_TIMEOUT};
+    }
+    judgement.word = compare_side_word(variant);
+    judgement.deciding_length = leads ? strlen(unmet) : 0;
+    judgement.reason = SENTENCES(
+        IF(veto_leads, "%s Apart from that,", veto), IF(leads, "%s;", unmet), judgement.reason,
+        IF(follows, "Under B, %s.", unmet), IF(*elector, "Under B, %s.", elector),
         IF(fails_check, "B fails %s (%s).", variant->missed.name, variant->missed.value),
         IF(change->harms.excused, "Under B, %s " EXCUSED_PREDICATE ".",
            format_runs_out_of_total(change->harms.excused, change->harms.seeds)),
         veto_leads ? "" : veto);
+    return judgement;
 }
 
 bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement)
@@ -90,20 +122,27 @@ bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgeme
     return true;
 }
 
-const char *compare_reason(const struct compare_report *report)
+struct judgement compare_pair_judgement(const struct compare_report *report)
 {
     enum verdict worst = compare_worst_run(report->runs);
     /* The standard faults judge failed runs themselves: B may repair a failure of A. */
-    return worst == VERDICT_PASS || report->is_part ? compare_side_reason(report, 1)
-                                                    : failed_runs_text(report, worst);
+    return worst == VERDICT_PASS || report->is_part ? compare_side_judgement(report, 1)
+                                                    : judge_failed_runs(report, worst);
+}
+
+/* Such a comparison does not fail with --strict either. */
+static bool is_trade_that_passes(const struct compare_report *report)
+{
+    const struct variant *b = &report->variants[1];
+    return report->side_count == 2 && change_trades_data(&b->change) &&
+           scenario_gate_verdict(b) == VERDICT_PASS;
 }
 
 void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement)
 {
     if (judgement->word == JUDGED_UNDECIDED && compare_exit_verdict(report) == VERDICT_PASS &&
-        !report->is_part)
-        *judgement = judgement_of(
-            JUDGED_UNDECIDED, SENTENCES(judgement->reason, "This does not fail without --strict."));
+        !report->is_part && !is_trade_that_passes(report))
+        judgement->reason = SENTENCES(judgement->reason, "This does not fail without --strict.");
 }
 
 struct judgement compare_judgement(const struct compare_report *report)
@@ -115,7 +154,8 @@ struct judgement compare_judgement(const struct compare_report *report)
     enum judgement_word word = report->is_gate || status
                                    ? judgement_word_for(status, comparison_traffic_light(report))
                                    : compare_side_word(&report->variants[1]);
-    judgement = judgement_of(word, compare_reason(report));
+    judgement = compare_pair_judgement(report);
+    judgement.word = word;
     compare_explain_no_gate(report, &judgement);
     return judgement;
 }

@@ -63,29 +63,24 @@ const char *describe_ignored_settings(const struct scenario *scenario, const cha
     return SENTENCES(IF(*gaps, "%s %s.", subject, gaps), settings_declared_timeouts(scenario));
 }
 
-/* Returns the text with the sentence, unless it already has it. */
-static const char *with_once(const char *text, const char *sentence)
-{
-    return strstr(text, sentence) ? text : SENTENCES(text, sentence);
-}
-
 /* What the libraries of all sides leave out. */
 static const char *left_out_text(const struct compare_report *report)
 {
-    const char *text = "", *scale = time_scale_note(report->variants[0].scenario.description);
+    struct strs sentences = {0};
+    const char *scale = time_scale_note(report->variants[0].scenario.description);
     bool is_pair = report->runs->side_count == 2 && !report->axis_count;
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
         const struct scenario *scenario = &report->variants[i].scenario;
         const char *subject =
             is_pair ? str("%s's library", side_id(report, i)) : "In at least one row, the library";
-        text = with_once(text, describe_ignored_settings(scenario, subject));
+        strs_add_once(&sentences, describe_ignored_settings(scenario, subject));
         if (strcmp(time_scale_note(scenario->description), scale) != 0)
-            text = with_once(text, "Faults and latencies differ too, because \"" TIME_SCALE_KEY
-                                   "\" scales them to each election timeout.");
+            strs_add_once(&sentences, "Faults and latencies differ too, because \"" TIME_SCALE_KEY
+                                      "\" scales them to each election timeout.");
         if (!is_pair && scenario->deployed) /* a pair lists its settings */
-            text = with_once(text, str("Using settings from %s.", scenario->deployed));
+            strs_add_once(&sentences, str("Using settings from %s.", scenario->deployed));
     }
-    return text;
+    return strs_join(sentences, " ");
 }
 
 const char *compare_warnings(const struct compare_report *report)

@@ -125,8 +125,8 @@ bool compare_is_unsafe(const struct runs *runs);
 enum verdict compare_worst_run(const struct runs *runs);
 /* Returns what happened in unsafe runs, such as "a safety rule was violated". */
 const char *compare_unsafe_words(const struct runs *runs);
-/* Returns a sentence on the runs of each side that have this verdict. There must be some. */
-const char *failed_runs_text(const struct compare_report *report, enum verdict verdict);
+/* Judges by the runs of each side that have this verdict. There must be some. */
+struct judgement judge_failed_runs(const struct compare_report *report, enum verdict verdict);
 /* Returns how many seeds finished, and whether raftsim crashed or was interrupted. */
 const char *describe_unfinished_runs(const struct runs *runs);
 /* A paragraph for each way in which runs failed, most serious first, with a command that shows it.
@@ -138,14 +138,16 @@ void compare_print_failures(const struct compare_report *report, enum verdict st
 
 /* Returns the verdict that gives a finished comparison its exit status. */
 enum verdict compare_exit_verdict(const struct compare_report *report);
-/* Returns a side's word outside a gate. A gain from a risky shorter timeout is undecided. */
+/* Returns a side's word outside a gate. A gain from a risky shorter timeout is undecided, and
+ * so is a choice between destroyed and offline data. */
 enum judgement_word compare_side_word(const struct variant *variant);
 /* Returns what decided the comparison of this side with A, and any warning. */
-const char *compare_side_reason(const struct compare_report *report, uint32_t side);
+struct judgement compare_side_judgement(const struct compare_report *report, uint32_t side);
 /* If raftsim crashed or was interrupted, fills in the judgement and returns true. */
 bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement);
-/* Returns the reason for the verdict on two sides, without the verdict's word. */
-const char *compare_reason(const struct compare_report *report);
+/* Judges two finished sides, by their failed runs or else by the change. A gate has another word.
+ */
+struct judgement compare_pair_judgement(const struct compare_report *report);
 struct judgement compare_judgement(const struct compare_report *report);
 /* Says so in the reason if an UNDECIDED comparison exits with 0. */
 void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement);

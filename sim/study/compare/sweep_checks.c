@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "sim/show/objectives.h"
 #include "sim/study/batch/checks.h"
 #include "sim/study/sweep/sweep.h"
 
@@ -32,6 +33,6 @@ struct missed_limit describe_first_missed_objective(const struct objective_answe
 {
     const struct objective_answer *answer = objectives_find(answers, OBJECTIVE_MISSED);
     return answer ? describe_missed_limit("objective", answer->objective, answer->limit,
-                                          answer->value_text)
+                                          objective_brief_text(answer))
                   : (struct missed_limit){.name = ""};
 }

@@ -8,7 +8,7 @@
 
 struct missed_limit {
     char name[200]; /* such as "the check client.wait_ms.p99 <= 5s"; empty if none was missed */
-    char value[48];
+    char value[200];
 };
 
 /* Returns the first check whose value is clearly worse than its limit; its name is empty if there

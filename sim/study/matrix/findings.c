@@ -76,11 +76,10 @@ static const char *identify_rows(const struct matrix *matrix, uint64_t rows,
     return strs_join(parts, "");
 }
 
-const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, const char *earlier)
+const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, bool is_named)
 {
     if (rows == matrix_all_rows_mask(matrix))
         return "in every row";
-    bool is_named = strstr(earlier, matrix->report->axes[0].title);
     const char *values = identify_rows(matrix, rows, "with ", is_named);
     return *values ? values : str("in %u of %zu rows", rows_count(rows), matrix->table.count);
 }
@@ -290,7 +289,7 @@ static const char *describe_metric_range(const struct matrix *matrix)
 /* Returns a sentence that names the parameter combinations whose write acknowledgements risk more
  * data than the best combination's, as with acks=1 instead of acks=all. They rank lower even if no
  * data was lost, and the printed results table does not show why. */
-static const char *describe_weaker_acks(const struct matrix *matrix, const char *earlier)
+static const char *describe_weaker_acks(const struct matrix *matrix)
 {
     uint64_t weaker = 0;
     for (uint32_t row = 0; matrix->extremes.best && row < matrix->table.count; row++)
@@ -298,7 +297,7 @@ static const char *describe_weaker_acks(const struct matrix *matrix, const char 
             matrix_compare_rows(matrix, matrix_best_row(matrix), row)->weaker_acks)
             weaker |= row_bit(row);
     return IF(weaker & ~matrix->harmed, "Acknowledgements are weaker %s.",
-              matrix_describe_rows(matrix, weaker, earlier));
+              matrix_describe_rows(matrix, weaker, are_effects_judged(matrix)));
 }
 
 /* Returns a sentence on each parameter's effect, or on its lack of one. If no parameter has an
@@ -479,7 +478,7 @@ const char *matrix_findings_text(const struct matrix *matrix)
 {
     const char *effects = describe_all_effects(matrix);
     const char *worst = describe_rows(matrix, matrix->extremes.worst, "");
-    return SENTENCES(effects, describe_weaker_acks(matrix, effects), describe_safe_values(matrix),
+    return SENTENCES(effects, describe_weaker_acks(matrix), describe_safe_values(matrix),
                      matrix->extremes.traded ? describe_trade_off(matrix) : "",
                      describe_best_rows(matrix), IF(*worst, "Worst: %s.", worst));
 }

@@ -76,24 +76,32 @@ static uint64_t max_runs_with_harm(const struct matrix *matrix, enum harm_id har
     return most;
 }
 
+static uint64_t rows_with_harm(const struct matrix *matrix, enum harm_id harm)
+{
+    uint64_t rows = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        rows |= row_sweep(matrix, row)->harms[harm].runs ? row_bit(row) : 0;
+    return rows;
+}
+
 /* Returns how many runs had this harm. Also names its parameter combinations, unless they are the
  * same as those with any harm. */
-static const char *describe_harm(const struct matrix *matrix, enum harm_id harm,
-                                 const char *earlier)
+static const char *describe_harm(const struct matrix *matrix, enum harm_id harm, bool is_named)
 {
     const struct runs *runs = matrix->report->runs;
-    uint64_t most = max_runs_with_harm(matrix, harm), rows = 0;
+    uint64_t most = max_runs_with_harm(matrix, harm), rows = rows_with_harm(matrix, harm);
+    struct lost_writes lost = {0};
     bool varies = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         uint64_t own = row_sweep(matrix, row)->harms[harm].runs;
-        rows |= own ? row_bit(row) : 0;
+        lost_writes_add(&lost, row_sweep(matrix, row)->lost);
         varies |= own && own < most;
     }
     const char *subject =
         varies ? str("up to %s of %s", str_count(most), str_counted(runs->done, "run"))
                : format_runs_out_of_total(most, runs->done);
-    return str("%s %s%s", subject, harm_summary_phrase(harm, runs_failed_library(runs)),
-               IF(rows != matrix->harmed, " (%s)", matrix_describe_rows(matrix, rows, earlier)));
+    return str("%s %s%s", subject, harm_phrase_with_split(harm, runs_failed_library(runs), lost),
+               IF(rows != matrix->harmed, " (%s)", matrix_describe_rows(matrix, rows, is_named)));
 }
 
 /* Returns a sentence that names the parameter combinations with a harm, the most serious harm and
@@ -114,10 +122,11 @@ static const char *describe_harms(const struct matrix *matrix)
                        ? next
                        : frequent;
     }
-    const char *where = matrix_describe_rows(matrix, matrix->harmed, "");
-    const char *first = str("Harm %s: %s", where, describe_harm(matrix, serious, where));
-    return str("%s%s.", first,
-               IF(frequent != serious, ", and %s", describe_harm(matrix, frequent, first)));
+    uint64_t all = matrix_all_rows_mask(matrix);
+    return str("Harm %s: %s%s.", matrix_describe_rows(matrix, matrix->harmed, false),
+               describe_harm(matrix, serious, matrix->harmed != all),
+               IF(frequent != serious, ", and %s",
+                  describe_harm(matrix, frequent, rows_with_harm(matrix, serious) != all)));
 }
 
 /* Returns a sentence with one example of a failed check. If no listed check failed, says instead

@@ -65,16 +65,17 @@ static const char *describe_row_count(uint32_t rows, size_t all, enum judgement_
     return str("%u of %s %s", rows, str_counted(all, "row"), predicates[word][rows != 1]);
 }
 
-/* Returns the reason that `sweep` gives, except that sweep.expect ranks last. */
-static const char *row_reason(const struct matrix *matrix, uint32_t row)
+/* Returns the judgement that `sweep` gives, except that sweep.expect ranks last. */
+static struct judgement judge_row(const struct matrix *matrix, uint32_t row)
 {
     const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
     const struct sweep sweep = row_sweep_without_checks(matrix, row);
     const struct judgement own = sweep_judgement(&(struct sweep_report){.sweep = &sweep});
     const char *reason = own.reason;
     if (own.word == JUDGED_PASS && *missed->name)
-        return str("%s fails (%s).", missed->name, missed->value);
-    return ends_with(reason, ".") ? reason : str("%s.", reason);
+        return judgement_about((struct subject){.kind = SUBJECT_FAILED_CHECKS}, JUDGED_WARN,
+                               str("%s fails (%s).", missed->name, missed->value));
+    return judgement_around(own, own.word, ends_with(reason, ".") ? reason : str("%s.", reason));
 }
 
 /* The verdict stands above the table, so it names the parameters too. */
@@ -87,19 +88,22 @@ static const char *settings_of_side(const struct compare_report *report, uint32_
     return strs_and(settings);
 }
 
-static const char *describe_worst_rows(const struct matrix *matrix)
+static struct judgement judge_worst_rows(const struct matrix *matrix)
 {
     uint32_t worst = worst_row(matrix);
     enum judgement_word word = matrix_row_word(matrix, worst);
     const char *rows = describe_row_count(count_rows(matrix, word), matrix->table.count, word);
-    if (word != JUDGED_PASS)
-        return str("%s. With %s, %s", rows,
-                   settings_of_side(matrix->report, matrix->report->first_row + worst),
-                   row_reason(matrix, worst));
+    if (word != JUDGED_PASS) {
+        const struct judgement own = judge_row(matrix, worst);
+        const char *settings = settings_of_side(matrix->report, matrix->report->first_row + worst);
+        return judgement_around(own, word, str("%s. With %s, %s", rows, settings, own.reason));
+    }
     for (uint32_t row = 0; row < matrix->table.count; row++)
         if (matrix_row_variant(matrix, row)->scenario.accept.count)
-            return str("%s: no run failed a check; accepted rules may have been violated.", rows);
-    return str("%s: no run had a harm or failed a check.", rows);
+            return judgement_of(
+                word,
+                str("%s: no run failed a check; accepted rules may have been violated.", rows));
+    return judgement_of(word, str("%s: no run had a harm or failed a check.", rows));
 }
 
 /* ---- each row against A ---- */
@@ -122,19 +126,20 @@ static struct judgement judge_against_original(const struct matrix *matrix)
     uint32_t worst = worst_side(report), rows = 0;
     enum judgement_word word = side_word(report, worst);
     if (word == JUDGED_PASS || word == JUDGED_SAME) {
-        bool has_problem = matrix_row_word(matrix, worst_row(matrix)) != JUDGED_PASS;
-        return judgement_of(has_problem && report->is_gate ? JUDGED_WARN : word,
-                            str("no row is significantly %s than A%s",
-                                report->is_gate ? "worse" : "better or worse",
-                                has_problem ? str(", but %s", describe_worst_rows(matrix)) : "."));
+        const struct judgement own = judge_worst_rows(matrix);
+        bool has_problem = own.word != JUDGED_PASS;
+        return judgement_around(own, has_problem && report->is_gate ? JUDGED_WARN : word,
+                                str("no row is significantly %s than A%s",
+                                    report->is_gate ? "worse" : "better or worse",
+                                    has_problem ? str(", but %s", own.reason) : "."));
     }
     for (uint32_t side = 1; side < report->side_count; side++)
         rows += side_word(report, side) == word;
     const char *count = describe_row_count(report->is_gate ? count_rows(matrix, word) : rows,
                                            matrix->table.count, word);
-    struct judgement judgement =
-        judgement_of(word, str("%s. With %s (B), %s", count, settings_of_side(report, worst),
-                               compare_side_reason(report, worst)));
+    const struct judgement own = compare_side_judgement(report, worst);
+    struct judgement judgement = judgement_around(
+        own, word, str("%s. With %s (B), %s", count, settings_of_side(report, worst), own.reason));
     compare_explain_no_gate(report, &judgement);
     return judgement;
 }
@@ -159,9 +164,9 @@ struct judgement matrix_judgement(const struct matrix *matrix)
         report->judged ? compare_worst_run(report->runs) : matrix_verdict(matrix);
     if (report->judged && verdict == VERDICT_PASS)
         return judge_against_original(matrix);
-    enum judgement_word word = judgement_word_for(verdict_status(verdict), matrix_light(matrix));
-    if (verdict == matrix_verdict(matrix))
-        return judgement_of(word, describe_worst_rows(matrix));
-    /* Only A failed in this way, and it has no row. */
-    return judgement_of(word, failed_runs_text(report, verdict));
+    /* If only A failed in this way, no row tells it. */
+    judgement = verdict == matrix_verdict(matrix) ? judge_worst_rows(matrix)
+                                                  : judge_failed_runs(report, verdict);
+    judgement.word = judgement_word_for(verdict_status(verdict), matrix_light(matrix));
+    return judgement;
 }

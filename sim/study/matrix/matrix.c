@@ -73,8 +73,8 @@ static const char *row_details(const struct matrix *matrix, uint32_t row)
                 IF(verdict == VERDICT_EXPECTATION, " (%s)", check ? check->text : STRICT_KEY)));
     for (uint32_t left = sweep_primary_harms(sweep); left;) {
         enum harm_id id = harms_pop_most_serious(&left, sweep->outweighed);
-        strs_add(&details,
-                 str("%s in %s", harm_at(id)->title, str_counted(sweep->harms[id].runs, "run")));
+        strs_add(&details, str("%s in %s", harm_title_with_split(id, sweep->lost),
+                               str_counted(sweep->harms[id].runs, "run")));
     }
     strs_add(&details, IF(*missed->name, "misses %s (%s)", missed->name, missed->value));
     return strs_join(details, "; ");

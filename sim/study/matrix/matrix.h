@@ -228,8 +228,8 @@ struct extremes matrix_find_best_and_worst(const struct matrix *matrix);
 uint32_t matrix_best_row(const struct matrix *matrix);
 /* Returns a phrase that names the parameter combinations in the bit set `rows`, such as "with 3
  * nodes or 5 nodes", "in every row" or "in 4 of 9 rows". It omits the name of the only parameter if
- * the `earlier` text has it. */
-const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, const char *earlier);
+ * that `is_named` already. */
+const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, bool is_named);
 const char *matrix_findings_text(const struct matrix *matrix);
 
 /* ---- headline.c ---- */

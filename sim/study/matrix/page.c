@@ -47,7 +47,8 @@ static void print_rows_with_objective_state(const struct matrix *matrix, uint32_
     bool has_value = false;
     for (uint32_t row = first; row < matrix->table.count; row++) {
         const struct objective_answer *own = matching_objective_result(matrix, row, answer);
-        strs_add(&rows, IF(own, "%s (%s)", matrix_row_name(matrix, row), own->value_text));
+        strs_add(&rows,
+                 IF(own, "%s (%s)", matrix_row_name(matrix, row), objective_brief_text(own)));
         has_value |= own && own->value.known;
     }
     const char *where = answer->state == OBJECTIVE_MET && rows.count == matrix->table.count
@@ -104,7 +105,7 @@ static void print_head(const struct matrix *matrix, struct doc *doc)
     const struct scenario *scenario = &matrix_row_variant(matrix, row)->scenario;
     const char *seeds = str("%s per row", str_counted(report->runs->done, "seed"));
     struct head head = {.judgement = matrix_judgement(matrix),
-                        .subject = scenario_subject(scenario, seeds, doc->format),
+                        .ran = scenario_subject(scenario, seeds, doc->format),
                         .faults_of = scenario,
                         .changes_title = "Varied",
                         .command = text_of(&matrix->table.rows[row].command)};
@@ -147,8 +148,11 @@ static void print_harms(const struct matrix *matrix, struct doc *doc)
         struct strs rows = {0};
         for (uint32_t row = 0; row < matrix->table.count; row++)
             if (harms_have(row_harms(matrix, row), id))
-                strs_add(&rows, str("%s at %s", str_count(row_sweep(matrix, row)->harms[id].runs),
-                                    matrix_row_name(matrix, row)));
+                strs_add(&rows,
+                         str("%s at %s%s", str_count(row_sweep(matrix, row)->harms[id].runs),
+                             matrix_row_name(matrix, row),
+                             id == HARM_data_lost ? lost_writes_note(row_sweep(matrix, row)->lost)
+                                                  : ""));
         DOC_SAY(doc, IF(rows.count, "%s: %s", harm_at(id)->title, join_first_rows(rows)),
                 .indent = 2);
     }

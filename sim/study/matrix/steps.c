@@ -139,7 +139,7 @@ const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32
                                               {&matrix_row_variant(matrix, from)->objectives,
                                                &matrix_row_variant(matrix, to)->objectives},
                                               judges_paired_median(report->is_gate, tolerance)});
-    change->rating = verdict.rating;
+    change->rating = change_trades_data(&verdict) ? RATING_MIXED : verdict.rating;
     change->weaker_acks = verdict.harms.acks.rating == RATING_WORSE;
     change->fails_checks = verdict.harms.rows[ROW_MISSED].rating == RATING_WORSE;
     for (uint32_t i = 0; i < matrix->metric_count; i++)

@@ -126,7 +126,9 @@ const char *needless_method_name(enum needless_method method);
 /* Formats a daily rate as a monthly one with two significant digits, such as "0.44" or "1,200". */
 const char *per_month(double a_day);
 /* Returns the monthly rate, such as "4.7 [3.1, 6.8]", "at most 0.3" or "unknown". */
-const char *needless_rate_text(const struct needless *needless);
+const char *needless_rate_text(const struct needless *needless, bool with_interval);
+/* Returns false if that text gives only a bound, or no number. */
+bool needless_has_rate(const struct needless *needless);
 /* Returns a phrase such as "causes at most 0.3 needless elections per month." The caller writes
  * the subject, such as "A timeout of 1 s ". */
 const char *needless_text(const struct needless *needless, bool with_cause);

@@ -45,7 +45,7 @@ void needless_evaluate_objective(struct objective_answers *answers, const struct
     objectives_judge_election_rate(
         answers, (struct value){needless_is_measured(&found), found.rate * DAYS_A_MONTH},
         (struct confidence){found.bounds.low * DAYS_A_MONTH, found.bounds.high * DAYS_A_MONTH},
-        needless_rate_text(&found));
+        needless_rate_text(&found, true));
     for (uint32_t i = 0; reason && i < answers->count; i++) {
         struct objective_answer *answer = &answers->items[i];
         if (objective_is_needless(answer->objective) && answer->state == OBJECTIVE_UNDECIDED)

@@ -38,16 +38,23 @@ static bool should_report_lower_bound(const struct needless *needless)
     return !needless_is_measured(needless) && needless->bounds.low > NEEDLESS_PER_DAY;
 }
 
-const char *needless_rate_text(const struct needless *needless)
+bool needless_has_rate(const struct needless *needless)
+{
+    return needless->method != NEEDLESS_UNKNOWN && needless_is_measured(needless) &&
+           !is_rate_negligible(needless);
+}
+
+const char *needless_rate_text(const struct needless *needless, bool with_interval)
 {
     if (should_report_lower_bound(needless))
         return str("at least %s", per_month(needless->bounds.low));
     if (needless->method == NEEDLESS_UNKNOWN)
         return "unknown";
-    if (!needless_is_measured(needless) || is_rate_negligible(needless))
+    if (!needless_has_rate(needless))
         return str("at most %s", upper_bound_text(needless));
-    return str("%s [%s, %s]", per_month(needless->rate), per_month(needless->bounds.low),
-               upper_bound_text(needless));
+    return str("%s%s", per_month(needless->rate),
+               IF(with_interval, " [%s, %s]", per_month(needless->bounds.low),
+                  upper_bound_text(needless)));
 }
 
 const char *needless_text(const struct needless *needless, bool with_cause)

@@ -159,6 +159,9 @@ static void measure_harms(const struct runs *runs, const struct run *run,
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     account->raft_elections = count_unnecessary_raft_elections(&view);
     account->partition_churn = 0;
+    account->lost = harms_have(run->account.harms, HARM_data_lost)
+                        ? lost_writes_of_run(run->measures)
+                        : (struct lost_writes){0};
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct metric_ref *own = &runs->harm_metrics[id];
         struct harm_amount *amount = &account->amounts[id];

@@ -49,6 +49,7 @@ struct run_account {
     uint32_t ack_risk;             /* the highest enum ack_risk of any producer */
     uint8_t ack_risks[RISK_SLOTS]; /* [client % RISK_SLOTS]: the sum of these clients' risks */
     struct harm_amount amounts[HARM_COUNT];
+    struct lost_writes lost;  /* a baseline does not keep it */
     uint32_t partition_churn; /* the worst partition's unplanned elections; 0 if none has churn */
     /* Raft's unnecessary elections: see churn.h. A baseline keeps only the unplanned ones. */
     uint32_t raft_elections;

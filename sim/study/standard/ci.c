@@ -43,7 +43,7 @@ static void add_junit_properties(const struct standard_row *row, struct junit *j
         junit_add_property(junit, str("harm.%s", harm_at(id)->name),
                            str("%s: %s %s", row->fault.name,
                                str_counted(row->outcome.sweep.harms[id].unexpected, "run"),
-                               harm_at(id)->predicate));
+                               harm_phrase_with_split(id, NULL, row->outcome.sweep.lost)));
     }
 }
 

@@ -89,7 +89,7 @@ const char *describe_fault_result(const struct compared_fault *fault)
     else if (fault->result.gate <= VERDICT_SAFETY || !fault->report.runs)
         reason = fault->b->reason;
     else if (!fault->result.by_verdict)
-        reason = compare_reason(&fault->report);
+        reason = compare_pair_judgement(&fault->report).reason;
     else if (fault->result.rating == RATING_BETTER)
         reason = "B survives this fault, and A did not.";
     else
@@ -159,15 +159,28 @@ static const char *describe_failing_fault(const struct compared_fault *fault)
                : str("%s: %s", fault->b->fault.title, describe_fault_result(fault));
 }
 
+/* Returns the subject of describe_fault_result. */
+static struct subject fault_result_subject(const struct compared_fault *fault)
+{
+    if (!fault)
+        return (struct subject){0};
+    bool is_compared =
+        fault->report.runs && !fault->result.by_verdict && fault->result.gate > VERDICT_SAFETY;
+    return is_compared ? compare_pair_judgement(&fault->report).subject : fault->b->subject;
+}
+
 struct judgement fault_comparison_judgement(const struct fault_comparison *all)
 {
     if (!all->complete)
         return judge_incomplete_test(all->crashed);
-    const struct compared_fault *fault = all->leading;
-    return judgement_of(judgement_word_for(verdict_status(all->gate), fault_comparison_light(all)),
-                        all->gate == VERDICT_PASS ? describe_pass(all)
-                        : fault                   ? describe_failing_fault(fault)
-                                                  : all->unjudged);
+    const struct compared_fault *fault =
+        all->gate == VERDICT_PASS ? fault_to_mention(all) : all->leading;
+    return judgement_about(
+        fault_result_subject(fault),
+        judgement_word_for(verdict_status(all->gate), fault_comparison_light(all)),
+        all->gate == VERDICT_PASS ? describe_pass(all)
+        : fault                   ? describe_failing_fault(fault)
+                                  : all->unjudged);
 }
 
 /* ---- the two clusters ---- */
@@ -292,7 +305,7 @@ void fault_comparison_print_head(const struct fault_comparison *all, struct doc 
 {
     bool has_failed_fault = all->leading && all->gate != VERDICT_PASS;
     const struct head head = {.judgement = fault_comparison_judgement(all),
-                              .subject = describe_tested_cluster(all->b),
+                              .ran = describe_tested_cluster(all->b),
                               .changes = list_cluster_differences(all),
                               .changes_title = "Changed from A to B",
                               .command =

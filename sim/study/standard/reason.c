@@ -92,13 +92,13 @@ static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
                             : str("%s", run->liveness_absent ? run_liveness(run) : run->why);
     if (id == HARM_safety && harms_have(run->account.harms, id))
         words = str("%s: %s", words, run->cluster->stream->judge.sentence);
-    /* Leave out the general description of the harm, which the previous sentence already
-     * gave. */
-    const char *repeated = id < HARM_COUNT ? strstr(words, harm_at(id)->predicate) : NULL;
-    const char *rest = repeated ? strstr(repeated, ": ") : NULL;
+    if (id == HARM_not_survived && harms_have(run->account.harms, id)) {
+        /* The previous sentence has said that the cluster did not survive. */
+        const struct harm_view view = harm_view_of(run->cluster, run->measures);
+        words = describe_wait_for_repair(&view, &run->account.signs[id]);
+    }
     if (*words)
-        add_to_reason(
-            row, str("On seed %" PRIu64 ", %s.", row->seed, rest ? rest + strlen(": ") : words));
+        add_to_reason(row, str("On seed %" PRIu64 ", %s.", row->seed, words));
     if (id == HARM_long_outage)
         add_to_reason(row, describe_slow_start(run));
     if (lasted_until_repair(run, id) && !row->fault.exceeds_redundancy)
@@ -117,12 +117,14 @@ static void explain_worst_harm(struct standard_row *row, uint32_t harms)
     const struct fault_outcome *outcome = &row->outcome;
     enum harm_id id = harms_most_serious(harms, outcome->sweep.outweighed);
     row->cause = harm_at(id)->name;
+    if (!row->subject.kind)
+        row->subject = subject_of_harm(NULL, id);
     row->seed = outcome->sweep.harms[id].seed;
     bool of_code = id == HARM_safety && settings_load_code(&row->changes);
-    add_to_reason(row,
-                  str("In %s of %s, %s %s.", str_count(outcome->sweep.harms[id].unexpected),
-                      str_counted(outcome->sweep.runs, "run"),
-                      of_code ? "your code failed or" : "the cluster", harm_at(id)->predicate));
+    add_to_reason(row, str("In %s of %s, %s %s.", str_count(outcome->sweep.harms[id].unexpected),
+                           str_counted(outcome->sweep.runs, "run"),
+                           of_code ? "your code failed or" : "the cluster",
+                           harm_phrase_with_split(id, NULL, outcome->sweep.lost)));
     rerun_seed_and_describe(row, id);
 }
 
@@ -132,6 +134,7 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
 {
     if (!row->cause) {
         row->cause = answer->objective->text;
+        row->subject = subject_of_objective(NULL, answer);
         row->seed = answer->has_seed ? answer->seed : row->seed;
     }
     add_to_reason(row, str("%s.", objective_reason_text(answer)));
@@ -195,6 +198,8 @@ void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard
                        (struct side_failure){outcome->sweep.verdicts[result],
                                              outcome->sweep.first_seeds[result]},
                        undecided ? "undecided" : "liveness absent");
+    if (!row->subject.kind && !undecided && outcome->sweep.verdicts[result])
+        row->subject = subject_of_failed_runs(result, NULL);
     if (row->never_started)
         return;
     if (answer && !objective_decides && (!row->cause || answer->state == OBJECTIVE_MISSED))

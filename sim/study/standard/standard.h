@@ -31,9 +31,10 @@ struct standard_row {
     /* The harm, objective or failure behind the verdict, or why the fault is not tested. NULL if
      * the cluster survived. */
     const char *cause;
-    const char *reason;  /* whole sentences; empty if the cluster survived */
-    uint64_t seed;       /* a seed that shows `reason`, or else the first seed */
-    const char *command; /* the `explain` command for that seed; empty if not tested */
+    struct subject subject; /* of that cause */
+    const char *reason;     /* whole sentences; empty if the cluster survived */
+    uint64_t seed;          /* a seed that shows `reason`, or else the first seed */
+    const char *command;    /* the `explain` command for that seed; empty if not tested */
 };
 
 static inline bool is_tested(const struct standard_row *row)

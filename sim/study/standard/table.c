@@ -74,7 +74,9 @@ struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *
         terms.known ? str_number(terms.number, terms.number < 1 ? 2 : terms.number < 10) : "-",
         wait_words(row),
         row->fault.exceeds_redundancy ? "-" : share_words(row->outcome.failed_shares.longest),
-        fates[fate_of_data(row)]);
+        fate_of_data(row) == DATA_LOST && lost_writes_are_all_offline(row->outcome.sweep.lost)
+            ? "OFFLINE"
+            : fates[fate_of_data(row)]);
     cells[1].paint = light_paint(line->light);
     cells[1].link = line->link.data;
     return cells;

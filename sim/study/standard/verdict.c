@@ -209,8 +209,9 @@ struct judgement standard_faults_judgement(const struct standard *standard)
     struct strs met = {0};
     for (uint32_t i = 0; word == JUDGED_PASS && i < objectives->count; i++)
         strs_add(&met, objective_name_text(&objectives->items[i]));
-    return judgement_of(word, SENTENCES(describe_counts_of_faults(standard), finding,
-                                        IF(met.count, "It met %s.", strs_join(met, ", "))));
+    return judgement_about(row ? row->subject : (struct subject){0}, word,
+                           SENTENCES(describe_counts_of_faults(standard), finding,
+                                     IF(met.count, "It met %s.", strs_join(met, ", "))));
 }
 
 void standard_faults_print_head(const struct standard *standard, struct doc *doc)
@@ -221,11 +222,13 @@ void standard_faults_print_head(const struct standard *standard, struct doc *doc
     const char *finding = row ? describe_row(row) : describe_cluster_caveat(standard);
     if (*finding && !interrupt_signal() && !standard_faults_crashed(standard)) {
         head.judgement.reason = finding;
-        head.subject = describe_counts_of_faults(standard);
-        head.findings = STRS(describe_system_weakness(standard), describe_own_finding(standard));
+        head.ran = describe_counts_of_faults(standard);
+        findings_add_caveat(&head.findings, describe_system_weakness(standard));
+        if (row && row->verdict == STANDARD_WEAKNESS)
+            findings_add_caveat(&head.findings, describe_cluster_caveat(standard));
     }
     if (doc->format == DOC_HTML && standard->cluster->file) /* the page lists them far below */
-        head.subject =
-            SENTENCES(head.subject, str("Settings from %s.", standard->cluster->settings_summary));
+        head.ran =
+            SENTENCES(head.ran, str("Settings from %s.", standard->cluster->settings_summary));
     head_print(&head, doc);
 }

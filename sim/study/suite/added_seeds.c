@@ -55,7 +55,8 @@ static void report_missed_objective(const struct added_runs *added)
 static void report_unexpected_harm(const struct added_runs *added, enum harm_id id, uint64_t seed)
 {
     struct suite_case *one = added->one;
-    suite_set_harm(one, id, str("an added run %s", harm_at(id)->predicate), seed);
+    const struct lost_writes lost = added->side->facts[seed - added->runs->first].account.lost;
+    suite_set_harm(one, id, str("an added run %s", harm_phrase_with_split(id, NULL, lost)), seed);
     one->unexpected |= 1U << id;
     if (one->scenario.strict && one->seeds)
         add_failure_once_per_kind(added, SUITE_HARM, harm_at(id)->name, seed);

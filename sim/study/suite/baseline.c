@@ -86,7 +86,7 @@ static void describe_change_from_baseline(struct suite_case *one)
     const struct side_name name = baseline_side_name(check, check->before);
     const char *before = name.phrase;
     one->compared_with = name.label;
-    const char *words = change->reason ? change_reason_text(change, before)
+    const char *words = change->reason ? describe_change_reason(change, before).reason
                         : harms->verdict != RATING_SAME
                             ? harm_change_text(harms, harms_headline_row(harms), before)
                             : compare_text(change->deciding);
@@ -116,7 +116,8 @@ static char *describe_failure(const struct suite *suite, const struct suite_case
     if (verdict <= VERDICT_LIVENESS) {
         print_failed_run(suite, one, &doc);
     } else {
-        baseline_write_changes(one->baseline, baseline_reason(one->baseline), &doc);
+        const struct judgement told = judge_change_from_baseline(one->baseline);
+        baseline_write_changes(one->baseline, &told, &doc);
         const char *save = suite_command(suite, one, "baseline save");
         suite_command_line("again", suite_command(suite, one, "baseline check"), &doc);
         suite_command_line("accept", str("%s%s", save, baseline_save_flags(one->baseline)), &doc);
@@ -171,7 +172,11 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
         struct suite_failure *failure =
             suite_add_failure(one, kind, SUITE_OF_BASELINE, failure_key(check));
         failure->detail = describe_failure(suite, one);
-        failure->reason = copy_unless_empty(baseline_reason(check));
+        const struct judgement judgement = judge_change_from_baseline(check);
+        failure->reason = copy_unless_empty(judgement.reason);
+        failure->subject = judgement.subject;
+        if (judgement.subject.kind == SUBJECT_METRIC) /* its name must outlive the runs */
+            failure->subject.measure = metric_named(judgement.subject.measure).metric->name;
         failure->runs = check->runs->done;
         failure->seed = worst_seed(check);
         if (check->change.deciding && check->change.rating != RATING_SAME)

@@ -36,9 +36,9 @@ static void add_to_block(struct suite_block *block, const struct suite_case *one
     block->kind = block->runs && block->kind < failure->kind ? block->kind : failure->kind;
     block->loses |= failure->loses;
     block->runs += max_u64(failure->runs, 1); /* the own seed may fail alone */
-    suite_add_once(&block->scenarios, str_escaped(suite_name(one)));
-    suite_add_once(&block->arguments,
-                   suite_accept_argument(one, failure->cause, failure->cause_name));
+    strs_add_once(&block->scenarios, str_escaped(suite_name(one)));
+    strs_add_once(&block->arguments,
+                  suite_accept_argument(one, failure->cause, failure->cause_name));
 }
 
 static int more_serious_first(const void *a, const void *b)

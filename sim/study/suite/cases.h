@@ -86,8 +86,9 @@ struct suite_example {
 struct suite_failure {
     enum suite_kind kind;
     enum suite_source source;
-    char *key;    /* the rule, harm, check, timeline entry or metric that failed */
-    char *reason; /* for the verdict; NULL if the kind and the key say it all */
+    char *key;              /* the rule, harm, check, timeline entry or metric that failed */
+    char *reason;           /* for the verdict; NULL if the kind and the key say it all */
+    struct subject subject; /* of `reason`; empty if the kind and the key give it */
     /* What `reason` does not say, and a replay command. For a group of runs, it describes
      * `seed`. */
     char *detail;

@@ -24,26 +24,18 @@ bool suite_case_improved(const struct suite_case *one)
     return one->change_words && strcmp(one->change, rating_name(RATING_BETTER)) == 0;
 }
 
-/* Returns the bit of the harm that failed a strict sweep, or 0. */
-static uint32_t harm_counted_by_verdict(const struct suite_case *one)
+static struct findings case_findings(const struct suite_case *one)
 {
-    for (enum harm_id id = 0; one->failure_count && id < HARM_COUNT; id++)
-        if (one->failures->kind == SUITE_HARM && one->failures->runs &&
-            strcmp(one->failures->key, harm_at(id)->name) == 0)
-            return 1U << id;
-    return 0;
-}
-
-static struct strs case_findings(const struct suite_case *one)
-{
-    struct strs findings = STRS(IF(suite_case_improved(one), "better than the %s: %s",
-                                   one->compared_with, one->change_words));
+    struct findings findings = {0};
+    findings_add_caveat(&findings, IF(suite_case_improved(one), "better than the %s: %s",
+                                      one->compared_with, one->change_words));
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
-    named |= one->seeds ? harm_counted_by_verdict(one) : one->stated;
+    named |= one->seeds ? 0 : one->stated;
     for (uint32_t left = one->harms & ~named; left;) {
         enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
         bool is_restated = !one->seeds && harms_have(one->restated, id);
-        strs_add(&findings, is_restated ? harm_without_figure(id) : one->harm[id].words);
+        findings_add(&findings, subject_of_harm(NULL, id),
+                     is_restated ? harm_without_figure(id) : one->harm[id].words);
     }
     return findings;
 }
@@ -55,7 +47,7 @@ struct head suite_case_head(const struct suite *suite, const struct suite_case *
                         .findings = case_findings(one),
                         .indented = true};
     if (!one->refusal && !one->swarm && (suite->count == 1 || one->kind < SUITE_AS_EXPECTED)) {
-        head.subject = scenario_subject(&one->scenario, "", format);
+        head.ran = scenario_subject(&one->scenario, "", format);
         head.faults_of = &one->scenario;
     }
     /* A terminal lists the other failures right below. */
@@ -64,8 +56,9 @@ struct head suite_case_head(const struct suite *suite, const struct suite_case *
         const struct suite_failure *other = &one->failures[i];
         if (other->source == SUITE_OF_RUNS && other->kind != SUITE_HARM && other->runs &&
             other->reason)
-            strs_add(&head.findings,
-                     str("on %s, %s", str_counted(other->runs, "other seed"), other->reason));
+            findings_add_caveat(
+                &head.findings,
+                str("on %s, %s", str_counted(other->runs, "other seed"), other->reason));
     }
     objective_rows_add(&head.objectives, &one->objectives, NULL);
     if (one->kind == SUITE_UNDECIDED && one->failure_count && one->failures->runs_needed) {
@@ -147,20 +140,21 @@ static struct head head_of_many(const struct suite *suite, enum doc_format forma
         return head;
     if (deciding)
         head.faults_of = suite_case_head(suite, deciding, format).faults_of;
-    head.subject = str("%s%s", str_counted(suite->count, "scenario"),
-                       IF(head.faults_of, ", including %s", scenario_title(head.faults_of)));
+    head.ran = str("%s%s", str_counted(suite->count, "scenario"),
+                   IF(head.faults_of, ", including %s", scenario_title(head.faults_of)));
     for (uint32_t i = 0; i < suite->count && head.findings.count < OTHER_FAILURES_MAX; i++) {
         const struct suite_case *one = suite->sorted[i];
         if (one != deciding && one->failure_count && !one->swarm)
-            strs_add(&head.findings, str("%s did not pass either (faults: %s)", suite_name(one),
-                                         planned_faults_text(&one->scenario)));
+            findings_add_caveat(&head.findings,
+                                str("%s did not pass either (faults: %s)", suite_name(one),
+                                    planned_faults_text(&one->scenario)));
     }
     struct strs harms = {0};
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         uint32_t count = suite_count_harm(suite, id);
         strs_add(&harms, IF(count, "%s: %s", harm_at(id)->title, str_counted(count, "scenario")));
     }
-    strs_add(&head.findings, strs_join(harms, "; "));
+    findings_add_caveat(&head.findings, strs_join(harms, "; "));
     return head;
 }
 

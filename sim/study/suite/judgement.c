@@ -1,5 +1,7 @@
 #include "sim/study/suite/judgement.h"
 
+#include <string.h>
+
 #include "sim/scenario/settings.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
@@ -36,15 +38,27 @@ static const char *failure_reason(const struct suite_case *one)
     return JOIN(": ", suite_kind_name(failure->kind), failure->key);
 }
 
+static enum harm_id harm_of_outcome(const struct suite_case *one)
+{
+    return harms_most_serious(one->kind == SUITE_AMBER ? one->unexpected : one->harms,
+                              one->outweighed);
+}
+
+static bool has_objective_as_outcome(const struct suite_case *one)
+{
+    return (one->kind == SUITE_UNCONFIRMED || one->kind >= SUITE_PASSED) &&
+           (objectives_find(&one->objectives, OBJECTIVE_MET) ||
+            objectives_amber_reason(&one->objectives));
+}
+
 const char *suite_outcome_reason(const struct suite_case *one)
 {
     if (one->failure_count)
         return failure_reason(one);
     if (one->kind == SUITE_AMBER)
-        return one->harm[harms_most_serious(one->unexpected, one->outweighed)].words;
+        return one->harm[harm_of_outcome(one)].words;
     if (one->kind == SUITE_AS_EXPECTED)
-        return str("as expected, %s",
-                   one->harm[harms_most_serious(one->harms, one->outweighed)].words);
+        return str("as expected, %s", one->harm[harm_of_outcome(one)].words);
     if (one->kind == SUITE_EXCUSED)
         return "it " EXCUSED_PREDICATE;
     if (one->kind == SUITE_VETOED)
@@ -53,8 +67,7 @@ const char *suite_outcome_reason(const struct suite_case *one)
         return default_elector_warning(&one->scenario);
     if (one->kind == SUITE_UPGRADED)
         return "the upgrade of raftsim changed the results, so the baseline is outdated";
-    if (objectives_find(&one->objectives, OBJECTIVE_MET) ||
-        objectives_amber_reason(&one->objectives))
+    if (has_objective_as_outcome(one))
         return objective_reason_text(deciding_objective(&one->objectives));
     return one->swarm ? "no check failed" : "no check failed, and no harm was found";
 }
@@ -71,9 +84,44 @@ static const char *case_reason(const struct suite_case *one)
                one->kind == SUITE_PASSED ? unjudged_objective_text(&one->objectives) : "");
 }
 
+static struct subject failure_subject(const struct suite_case *one)
+{
+    const struct suite_failure *failure = one->failures;
+    const struct expectations *checks = &one->scenario.expect;
+    if (failure->subject.kind)
+        return failure->subject;
+    if (failure->kind == SUITE_OBJECTIVE)
+        return subject_of_objective(NULL, deciding_objective(&one->objectives));
+    if (failure->kind == SUITE_HARM)
+        return subject_of_harm(NULL, harm_find(failure->key));
+    for (uint32_t i = 0; failure->kind == SUITE_EXPECTATION && !one->swarm && i < checks->count;
+         i++)
+        if (strcmp(checks->items[i].text, failure->key) == 0)
+            return subject_of_failed_check(&checks->items[i]);
+    if (failure->kind == SUITE_SAFETY || failure->kind == SUITE_LIBRARY)
+        return subject_of_failed_runs(VERDICT_SAFETY, failure->key);
+    return (struct subject){.kind =
+                                failure->kind == SUITE_LIVENESS ? SUBJECT_LIVENESS : SUBJECT_NONE};
+}
+
+/* Returns the subject of suite_outcome_reason. */
+static struct subject outcome_subject(const struct suite_case *one)
+{
+    if (one->failure_count)
+        return failure_subject(one);
+    if (one->kind == SUITE_AMBER || one->kind == SUITE_AS_EXPECTED)
+        return subject_of_harm(NULL, harm_of_outcome(one));
+    if (one->kind == SUITE_VETOED)
+        return (struct subject){.kind = SUBJECT_TIMEOUT};
+    return has_objective_as_outcome(one)
+               ? subject_of_objective(NULL, deciding_objective(&one->objectives))
+               : (struct subject){0};
+}
+
 struct judgement suite_case_judgement(const struct suite *suite, const struct suite_case *one)
 {
-    return judgement_of(word_of(suite, one), case_reason(one));
+    return judgement_about(one->refusal || !one->over ? (struct subject){0} : outcome_subject(one),
+                           word_of(suite, one), case_reason(one));
 }
 
 const char *suite_case_line(const struct suite *suite, const struct suite_case *one)
@@ -181,12 +229,15 @@ struct judgement suite_judgement(const struct suite *suite, int status)
         stopped = word == JUDGED_UNDECIDED ? "the test was interrupted"
                                            : "raftsim could not write its results";
     if (deciding)
-        return judgement_of(
-            word, JOIN("; ", stopped, suite->count > 1 ? describe_count(suite, deciding) : "",
-                       describe_causes(suite, deciding), describe_cut_short(suite)));
+        return judgement_around(suite_case_judgement(suite, deciding), word,
+                                JOIN("; ", stopped,
+                                     suite->count > 1 ? describe_count(suite, deciding) : "",
+                                     describe_causes(suite, deciding), describe_cut_short(suite)));
     for (uint32_t i = 0; suite->count > 1 && i < suite->count && !*unjudged; i++)
         unjudged = unjudged_objective_text(&suite->cases[i].objectives);
-    return judgement_of(word,
-                        JOIN("; ", *stopped ? stopped : str("%s%s", pass_reason(suite), unjudged),
-                             describe_cut_short(suite)));
+    bool tells_only_case = suite->count == 1 && !*stopped && !*describe_acceptances(suite);
+    return judgement_around(
+        tells_only_case ? suite_case_judgement(suite, suite->cases) : (struct judgement){0}, word,
+        JOIN("; ", *stopped ? stopped : str("%s%s", pass_reason(suite), unjudged),
+             describe_cut_short(suite)));
 }

@@ -62,9 +62,9 @@ static void add_objectives(const struct suite *suite, struct doc *doc)
                 const struct objective_answer *answer = &one->objectives.items[k];
                 if ((objective_result_colour(answer) == PAINT_GOOD) == met)
                     strs_add(&lines,
-                             str("%s: %s: %s, %s%s", suite_name(one), objective_name_text(answer),
-                                 objective_answer_word(answer), objective_value_text(answer),
-                                 objective_notes_text(answer)));
+                             str("%s: %s: %s%s, %s", suite_name(one), objective_name_text(answer),
+                                 objective_answer_word(answer), objective_notes_text(answer),
+                                 objective_value_text(answer)));
             }
         }
     pr_comment_add_list(doc, "Objectives", lines);

@@ -30,6 +30,7 @@ static void add_objective_failure(const struct suite *suite, struct suite_case *
         suite_command_line("again", JOIN(" ", suite_command(suite, one, "sweep"), seeds), &doc);
     }
     failure->reason = copy_text(objective_reason_text(answer));
+    failure->subject = subject_of_objective(NULL, answer);
     failure->runs_needed = answer->runs_needed;
     if (answer->runs_needed)
         failure->needs = copy_text(answer->reason);

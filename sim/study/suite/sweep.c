@@ -104,6 +104,7 @@ static struct suite_failure *add_check(const struct suite *suite, struct suite_c
     suite_command_line("again", suite_command(suite, one, "sweep"), doc);
     failure->detail = doc_take(doc);
     failure->reason = copy_text(sweep_check_reason(finding));
+    failure->subject = subject_of_check(NULL, finding);
     failure->line = finding->expectation->place.line;
     failure->runs_needed = finding->runs_needed;
     if (finding->runs_needed)

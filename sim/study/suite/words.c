@@ -93,14 +93,6 @@ const char *suite_describe_harms(const struct suite_case *one)
     return strs_join(harms, "; ");
 }
 
-void suite_add_once(struct strs *list, const char *item)
-{
-    for (size_t i = 0; i < list->count; i++)
-        if (strcmp(list->items[i], item) == 0)
-            return;
-    strs_add(list, item);
-}
-
 const char *suite_describe_ignored(const struct suite *suite)
 {
     struct ignored_options all = {.bits = {0}};
@@ -110,9 +102,9 @@ const char *suite_describe_ignored(const struct suite *suite)
         for (size_t option = 0; option < option_count(); option++)
             if (ignored_options_have(&scenario->ignored, option))
                 ignored_options_add(&all, option);
-        suite_add_once(&timeouts, settings_declared_timeouts(scenario));
+        strs_add_once(&timeouts, settings_declared_timeouts(scenario));
         if (!suite->cases[i].refusal && scenario->deployed)
-            suite_add_once(&deployed, str("Using settings from %s.", scenario->deployed));
+            strs_add_once(&deployed, str("Using settings from %s.", scenario->deployed));
     }
     const char *names = ignored_options_text(&all, "");
     return SENTENCES(

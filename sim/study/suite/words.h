@@ -34,8 +34,6 @@ const char *suite_describe_scope(const struct suite *suite);
 const char *suite_describe_acceptance(const struct suite_accepted *accepted);
 /* Returns a sentence that names the accepted causes that did not occur, or "". */
 const char *suite_describe_unused_acceptances(const struct suite *suite);
-/* Adds the item unless the list has it. */
-void suite_add_once(struct strs *list, const char *item);
 /* Returns sentences on all accepted causes. */
 struct strs suite_describe_accepted(const struct suite *suite);
 

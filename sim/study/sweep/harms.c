@@ -97,7 +97,8 @@ const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id)
     uint64_t expected = harm->runs - harm->unexpected;
     bool omits_waits = id == HARM_client_outage && sweep->harms[HARM_long_outage].runs;
     return str("%s %s%s%s", format_runs_out_of_total(harm->runs, sweep->runs),
-               harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL),
+               harm_phrase_with_split(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL,
+                                      sweep->lost),
                IF(omits_waits, ", apart from long outages of a leader"),
                harm->unexpected ? IF(expected, " (expected in %s of them)", str_count(expected))
                                 : IF(!are_all_harms_expected(sweep), ", as expected"));
@@ -113,17 +114,18 @@ static const char *unknown_harms_text(const struct sweep *sweep)
               sweep_runs_text(sweep, sweep->harms_unknown));
 }
 
-struct strs sweep_describe_harms(const struct sweep *sweep, uint32_t harms)
+struct findings sweep_describe_harms(const struct sweep *sweep, uint32_t harms)
 {
-    struct strs texts = {0};
+    struct findings texts = {0};
     while (harms) {
         enum harm_id id = harms_pop_most_serious(&harms, sweep->outweighed);
         const char *limit =
             sweep->news[id].unexpected ? "" : account_limit_text(sweep->scenario, id);
-        strs_add(&texts, str("%s%s%s", IF(are_all_harms_expected(sweep), "as expected, "),
-                             sweep_harm_text(sweep, id), IF(*limit, ".%s", limit)));
+        findings_add(&texts, subject_of_harm(NULL, id),
+                     str("%s%s%s", IF(are_all_harms_expected(sweep), "as expected, "),
+                         sweep_harm_text(sweep, id), IF(*limit, ".%s", limit)));
     }
-    strs_add(&texts, unknown_harms_text(sweep));
+    findings_add_caveat(&texts, unknown_harms_text(sweep));
     return texts;
 }
 
@@ -155,6 +157,18 @@ static const char *describe_warning_of_runs(const struct sweep *sweep)
 const char *sweep_describe_pass_warning(const struct sweep *sweep)
 {
     return JOIN("; ", default_elector_warning(sweep->scenario), describe_warning_of_runs(sweep));
+}
+
+struct subject sweep_warning_subject(const struct sweep *sweep)
+{
+    if (sweep_harms(sweep))
+        return subject_of_harm(NULL,
+                               harms_most_serious(sweep_primary_harms(sweep), sweep->outweighed));
+    if (!sweep->runs || sweep->harms_unknown)
+        return (struct subject){0};
+    if (objectives_amber_reason(&sweep->objectives))
+        return subject_of_objective(NULL, deciding_objective(&sweep->objectives));
+    return (struct subject){0};
 }
 
 const char *sweep_describe_liveness_checks(const struct sweep *sweep)

@@ -58,14 +58,12 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc)
     const struct sweep_grounds grounds = sweep_grounds(sweep);
     struct head head = {
         .judgement = sweep_judgement(report),
-        .subject = scenario_subject(sweep->scenario, seeds_text(&sweep->range), doc->format),
+        .ran = scenario_subject(sweep->scenario, seeds_text(&sweep->range), doc->format),
         .faults_of = sweep->scenario};
     if (sweep_status_of_runs(sweep) != verdict_status(VERDICT_PASS))
         head.findings = sweep_describe_harms(sweep, harms_beside_failure(sweep, grounds.group));
-    else if (sweep_unexpected_harms(sweep) && grounds.harm < HARM_COUNT) /* it lists all harms */
-        head.deciding_words = sweep_harm_text(sweep, grounds.harm);
-    strs_add(&head.findings, stopped_roll_example(sweep, HARM_step_unfinished));
-    strs_add(&head.findings, stopped_roll_example(sweep, HARM_fault_not_fired));
+    findings_add_caveat(&head.findings, stopped_roll_example(sweep, HARM_step_unfinished));
+    findings_add_caveat(&head.findings, stopped_roll_example(sweep, HARM_fault_not_fired));
     objective_rows_add(&head.objectives, &sweep->objectives, NULL);
     add_next_command(report, &grounds, &head);
     head_print(&head, doc);

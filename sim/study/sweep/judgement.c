@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
+#include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
 #include "sim/study/sweep/page.h"
@@ -130,6 +131,27 @@ bool sweep_deciding_seed(const struct sweep *sweep, uint64_t *seed)
     return true;
 }
 
+static struct subject subject_of_group(const struct sweep *sweep, const struct failure_group *group)
+{
+    const struct expectation *check = sweep_group_check(sweep, group);
+    return check ? subject_of_failed_check(check)
+                 : subject_of_failed_runs((enum verdict)group->verdict, group->rule);
+}
+
+static struct subject sweep_subject(const struct sweep *sweep)
+{
+    if (sweep_status_of_runs(sweep) == verdict_status(VERDICT_PASS))
+        return sweep_warning_subject(sweep);
+    const struct sweep_grounds grounds = sweep_grounds(sweep);
+    if (grounds.harm < HARM_COUNT)
+        return subject_of_harm(NULL, grounds.harm);
+    if (grounds.group)
+        return subject_of_group(sweep, grounds.group);
+    if (grounds.check)
+        return subject_of_check(NULL, grounds.check);
+    return subject_of_objective(NULL, grounds.objective);
+}
+
 static const char *failure_reason(const struct sweep *sweep, int status)
 {
     const struct sweep_grounds grounds = failure_grounds(sweep, status);
@@ -154,28 +176,48 @@ static const char *pass_reason(const struct sweep *sweep)
                unjudged_objective_text(&sweep->objectives));
 }
 
+/* Judges the runs that the sweep has, however many are missing. */
+static struct judgement judge_runs(const struct sweep *sweep)
+{
+    int status = sweep_status_of_runs(sweep);
+    enum light light = sweep_light(sweep, status);
+    struct judgement judgement =
+        judgement_about(sweep_subject(sweep), judgement_word_for(status, light),
+                        light == LIGHT_RED     ? failure_reason(sweep, status)
+                        : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
+                                               : pass_reason(sweep));
+    enum harm_id first = harms_first_in_table(judgement.subject.harms);
+    if (light == LIGHT_GREEN && objectives_find(&sweep->objectives, OBJECTIVE_MET))
+        subjects_add(&judgement.also,
+                     subject_of_objective(NULL, deciding_objective(&sweep->objectives)));
+    if (light == LIGHT_AMBER && first < HARM_COUNT && sweep_unexpected_harms(sweep))
+        judgement.deciding_length = strlen(/* the warning goes on to list all harms */
+                                           JOIN("; ", default_elector_warning(sweep->scenario),
+                                                sweep_harm_text(sweep, first)));
+    return judgement;
+}
+
 struct judgement sweep_judgement(const struct sweep_report *report)
 {
     const struct sweep *sweep = report->sweep;
-    int status = sweep_status_of_runs(sweep);
-    enum light light = sweep_light(sweep, status);
+    struct judgement judgement = judge_runs(sweep);
     uint64_t all = range_count(&sweep->range);
-    bool whole = sweep->runs >= all && !report->signal_status;
-    const char *reason = light == LIGHT_RED     ? failure_reason(sweep, status)
-                         : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
-                                                : pass_reason(sweep);
     if (report->reused)
-        reason = str("%s%s %s from the results file %s not run again", reason,
-                     ends_with(reason, ".") ? "" : ";", str_counted(report->reused, "run"),
-                     report->reused == 1 ? "was" : "were");
-    if (whole)
-        return judgement_of(judgement_word_for(status, light), reason);
+        judgement.reason =
+            str("%s%s %s from the results file %s not run again", judgement.reason,
+                ends_with(judgement.reason, ".") ? "" : ";", str_counted(report->reused, "run"),
+                report->reused == 1 ? "was" : "were");
+    if (sweep->runs >= all && !report->signal_status)
+        return judgement;
     const char *missing =
         IF(sweep->missing.count, "; %s %s missing", seed_set_text(&sweep->missing),
            seed_set_size(&sweep->missing) == 1 ? "is" : "are");
-    status = report->signal_status ? report->signal_status : sweep_status(sweep);
-    return judgement_of(judgement_word_for(status, LIGHT_AMBER),
-                        str("the sweep has only %s of %s%s%s; so far, %s", str_count(sweep->runs),
-                            str_counted(all, "run"), IF(report->ended, " (%s)", report->ended),
-                            missing, reason));
+    const char *opening =
+        str("the sweep has only %s of %s%s%s; so far, ", str_count(sweep->runs),
+            str_counted(all, "run"), IF(report->ended, " (%s)", report->ended), missing);
+    judgement.word = judgement_word_for(
+        report->signal_status ? report->signal_status : sweep_status(sweep), LIGHT_AMBER);
+    judgement.reason = str("%s%s", opening, judgement.reason);
+    judgement.deciding_length += judgement.deciding_length ? strlen(opening) : 0;
+    return judgement;
 }

@@ -76,7 +76,8 @@ static void print_counts(const struct sweep *sweep, struct doc *doc)
     struct strs counts =
         STRS(str_counted(sweep->runs, "run"), str("%s %s", str_count(safe), sweep_safe_word(sweep)),
              str("%s %s", str_count(sweep->live), live_word(sweep)),
-             IF(lost, "%s lost data", str_count(lost)),
+             IF(lost, "%s %s", str_count(lost),
+                lost_writes_are_all_offline(sweep->lost) ? "left data offline" : "lost data"),
              str("%s undecided", str_count(sweep->verdicts[VERDICT_UNDECIDED])),
              sweep_describe_failed_runs(sweep),
              IF(harmed, "%s had an unexpected harm", str_count(harmed)));
@@ -183,7 +184,8 @@ static const char *failure_sentence(const struct failure_group *group)
 {
     bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
     const char *failure = own_code ? "your code failed" : sweep_failure_words(group->verdict);
-    return str("%s in %s%s%s", starts_with(failure, "raftsim") ? failure : str_capital(failure),
+    bool begins_with_name = group->verdict == VERDICT_UNDECIDED || group->verdict == VERDICT_DIED;
+    return str("%s in %s%s%s", begins_with_name ? failure : str_capital(failure),
                str_counted(group->runs, "run"), IF(group->rule, " (%s)", group->rule),
                group->harm == HARM_COUNT ? str(": %s", group->detail) : sweep_group_text(group));
 }

@@ -6,7 +6,7 @@
 #include <cjson/cJSON.h>
 
 #include "sim/base/sampling.h"
-#include "sim/show/light.h"
+#include "sim/show/head.h"
 #include "sim/show/tally.h"
 #include "sim/study/store/store.h"
 #include "sim/study/sweep/blame.h"
@@ -130,6 +130,7 @@ struct sweep {
     struct harm_runs harms[HARM_COUNT];
     /* The same without the runs in which the harm follows from a graver one: what pages print. */
     struct harm_runs news[HARM_COUNT];
+    struct lost_writes lost;
     uint32_t unexpected_news; /* unexpected harms that follow from no other unexpected one */
     uint64_t harmed;          /* runs with any harm */
     uint32_t outweighed;      /* in any run: see harms_ranked_below_long_outage */
@@ -204,6 +205,7 @@ enum light sweep_light(const struct sweep *sweep, int status);
 /* Returns why the sweep passes only with a warning (amber): its harms, or else an objective that is
  * undecided or has a value outside its limit. */
 const char *sweep_describe_pass_warning(const struct sweep *sweep);
+struct subject sweep_warning_subject(const struct sweep *sweep);
 /* Returns true if the sweep has unsafe runs, and in each of them the user's library failed, such as
  * by crashing, before any safety rule was broken. */
 bool sweep_only_library_failed(const struct sweep *sweep);
@@ -213,7 +215,7 @@ const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id);
  * by semicolons. Also says what an older results file lacks. */
 const char *sweep_harms_text(const struct sweep *sweep);
 /* Says how many runs had each of these harms, the most serious first. */
-struct strs sweep_describe_harms(const struct sweep *sweep, uint32_t harms);
+struct findings sweep_describe_harms(const struct sweep *sweep, uint32_t harms);
 /* Returns a sentence on the runs whose liveness check was skipped, if there are such runs. */
 const char *sweep_describe_liveness_checks(const struct sweep *sweep);
 /* Returns "in 3 of 40 runs" or "in all 40 runs". */

@@ -1,6 +1,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/show/ending.h"
 #include "sim/study/sweep/page.h"
 
@@ -209,7 +210,7 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
     if (brief && total->count == 0) /* none finished, so the table would be empty */
         return true;
     const char *caption = group;
-    if (strstr(group, "[crash]")) { /* the metric has that name for every end of a process */
+    if (ends_with(group, "[crash]")) { /* the metric has that name for every end of a process */
         uint32_t endings = ways_leader_process_can_end(sweep->scenario,
                                                        total->ref.metric->kind == METRIC_PARTITION);
         if (endings != 1U << ENDING_CRASH)

@@ -237,6 +237,7 @@ static void count_liveness_and_harms(struct totals *totals, const struct result 
         return;
     uint32_t unexpected = run->harms & ~run->expected;
     sweep->harmed++;
+    lost_writes_add(&sweep->lost, result_lost_writes(totals->columns, run));
     sweep->unexpected_news |= unexpected & ~harms_implied(unexpected);
     sweep->outweighed |= run->outweighed;
     count_harms_and_pick_seeds(totals, sweep->harms, run->harms, run);

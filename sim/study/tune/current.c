@@ -63,8 +63,8 @@ static struct judgement judge_rate(const struct tune *tune, const struct needles
         needless->lost
             ? "raftsim crashed on some runs. In the others, "
             : IF(!passes && !may_exceed, "the delays were not measured. With the assumed delays, ");
-    return judgement_of(
-        passes ? JUDGED_PASS : JUDGED_FAIL,
+    return judgement_about(
+        (struct subject){.kind = SUBJECT_TIMEOUT}, passes ? JUDGED_PASS : JUDGED_FAIL,
         str("%sa timeout of %s %s The limit is %s per month%s.", caveat,
             timeout_words(&tune->scenario->nodes[1].options), needless_text(needless, true),
             per_month(limit),
@@ -79,7 +79,7 @@ static void print_election_rate_text(const struct needless *needless, const stru
     struct doc doc = doc_terminal();
     doc.colour = example->report->colour;
     head_print(&(struct head){.judgement = judge_rate(tune, needless),
-                              .subject = scenario_title(tune->scenario)},
+                              .ran = scenario_title(tune->scenario)},
                &doc);
     DOC_SAY(&doc, NEEDLESS_ASSUMPTIONS);
     DOC_SAY(&doc, tune_placeholders(tune), .gap = true);

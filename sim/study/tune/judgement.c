@@ -80,17 +80,40 @@ static const char *drawback(const struct tune *tune)
     if (harm != HARM_COUNT)
         return str("%s the scenario's harm: %s.",
                    chosen->ends & 1U << harm ? "No run with it had" : "This does not fix",
-                   harm_at(harm)->title);
+                   harm_title_with_split(harm, tune->lost_writes));
     return IF(is_partly_checked(chosen), "The budget ran out before all seeds were checked.");
+}
+
+/* Returns the subject of broken_runs, or else of the drawback. */
+static struct subject tune_subject(const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct objective_answers *answers = &chosen->objectives;
+    if (tune->broken)
+        return subject_of_failed_runs(VERDICT_SAFETY, tune->rule);
+    if (chosen->flaw == FLAW_HARM)
+        return harm_row_subject(chosen->adds ? harms_first_in_table(chosen->adds) : HARM_ROWS);
+    if (chosen->flaw == FLAW_UNENDED)
+        return subject_of_harm(NULL, HARM_no_leader);
+    if (chosen->flaw == FLAW_VETOED || chosen->flaw == FLAW_UNPLANNED ||
+        chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_STALL)
+        return (struct subject){.kind = SUBJECT_TIMEOUT};
+    if (first_unmet_objective(answers) || objectives_amber_reason(answers))
+        return subject_of_objective(NULL, deciding_objective(answers));
+    if (chosen->flaw == FLAW_OBJECTIVE || chosen->flaw == FLAW_CHECK)
+        return (struct subject){.kind = SUBJECT_FAILED_CHECKS};
+    bool has_harm = chosen->flaw == FLAW_NONE && tune_main_harm(tune) != HARM_COUNT;
+    return has_harm ? subject_of_harm(NULL, tune_main_harm(tune)) : (struct subject){0};
 }
 
 struct judgement tune_judgement(const struct tune *tune)
 {
     int status = verdict_status(tune_verdict(tune));
     const char *elector = default_elector_warning(tune->scenario);
-    return judgement_of(tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
-                        tune->broken ? broken_runs(tune)
-                                     : SENTENCES(opening(tune), chosen_timers(tune), drawback(tune),
-                                                 tune_disk_warning(tune),
-                                                 IF(*elector, "%s.", str_capital(elector))));
+    return judgement_about(tune_subject(tune),
+                           tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
+                           tune->broken ? broken_runs(tune)
+                                        : SENTENCES(opening(tune), chosen_timers(tune),
+                                                    drawback(tune), tune_disk_warning(tune),
+                                                    IF(*elector, "%s.", str_capital(elector))));
 }

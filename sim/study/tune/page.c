@@ -74,9 +74,9 @@ static const char *p99_sentence(const struct candidate *chosen, const struct can
 void tune_print_advice(const struct tune *tune, struct doc *doc)
 {
     const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
-    head_print(&(struct head){.judgement = tune_judgement(tune),
-                              .subject = scenario_title(tune->scenario)},
-               doc);
+    head_print(
+        &(struct head){.judgement = tune_judgement(tune), .ran = scenario_title(tune->scenario)},
+        doc);
     if (tune->broken)
         return;
     DOC_SAY(doc,
@@ -103,13 +103,6 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
 }
 
 /* ---- the curve ---- */
-
-/* A narrow terminal has no room for the interval. */
-static const char *needless_words(const struct needless *needless, const struct doc *doc)
-{
-    const char *words = needless_rate_text(needless), *interval = strstr(words, " [");
-    return interval && doc_is_narrow(doc) ? str("%.*s", (int)(interval - words), words) : words;
-}
 
 /* A letter in the terminal, and words in HTML. */
 static const char *flaw_mark(const struct doc *doc, enum flaw flaw)
@@ -178,7 +171,7 @@ static void print_table(const struct tune *tune, bool all, struct doc *doc)
         grid_add_cell(&grid, estimate_cell(one->p50, doc));
         grid_add_cell(&grid, estimate_cell(one->p99, doc));
         GRID_CELL(&grid, split_percent(one));
-        GRID_CELL(&grid, needless_words(&one->needless, doc));
+        GRID_CELL(&grid, needless_rate_text(&one->needless, !doc_is_narrow(doc)));
     }
     doc_grid(doc, &grid);
 }

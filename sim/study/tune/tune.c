@@ -245,12 +245,13 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
         tune->outweighed = harms->outweighed;
         if (runs_verdict(trial->runs, 0) == VERDICT_SAFETY)
             count_broken_runs(tune, trial->runs->sides);
+        tune->lost_writes = harms->lost[1];
         memcpy(tune->harms, harms->rows, sizeof tune->harms);
     } else if (shortens_timeouts(tune->scenario, &plan) && !candidate->adds) {
         veto_deposing(trial->runs, candidate);
     }
     if (trial->verdict.rating == RATING_WORSE)
-        sentence_copy(candidate->loss, change_loss_text(&trial->verdict, "now"));
+        sentence_copy(candidate->loss, describe_change_loss(&trial->verdict, "now").reason);
     change_trial_free(trial);
     bool is_eligible = candidate->present || (meets_demands(candidate, &tune->demands) &&
                                               !candidate->adds && !candidate->undecides);

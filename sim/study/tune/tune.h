@@ -141,11 +141,12 @@ struct tune {
     /* The whole scenario under the present timers: */
     uint64_t whole_runs;
     struct harm_change harms[HARM_COUNT]; /* in which A and B are the same side */
-    uint32_t outweighed;                  /* of those: see harms_ranked_below_long_outage */
-    uint64_t broken;                      /* runs that broke safety */
-    char rule[64];                        /* the first safety rule that was violated, or "" */
-    uint64_t library_failures;            /* those of them in which only the user's code failed */
-    uint64_t lost;                        /* runs at which raftsim itself ended */
+    struct lost_writes lost_writes;
+    uint32_t outweighed;       /* of those: see harms_ranked_below_long_outage */
+    uint64_t broken;           /* runs that broke safety */
+    char rule[64];             /* the first safety rule that was violated, or "" */
+    uint64_t library_failures; /* those of them in which only the user's code failed */
+    uint64_t lost;             /* runs at which raftsim itself ended */
 };
 
 static inline const struct candidate *chosen_of(const struct tune *tune)

@@ -20,7 +20,7 @@ static const char *failover_p99_text(const struct candidate *one)
 static const char *needless_elections_text(const struct candidate *one)
 {
     if (!needless_is_measured(&one->needless) || one->needless.rate * DAYS_A_MONTH < 0.01)
-        return needless_rate_text(&one->needless);
+        return needless_rate_text(&one->needless, true);
     return per_month(one->needless.rate);
 }
 

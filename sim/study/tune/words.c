@@ -142,8 +142,9 @@ const char *tune_existing_harm(const struct tune *tune)
     const struct harm_change *harm = &tune->harms[id];
     return str("The scenario already shows %s: %s in %s of %s runs. %s To see its cause, "
                "run raftsim explain with --seed %" PRIu64 ".",
-               harm->unexpected ? "harm" : "expected harm", harm_at(id)->title,
-               str_count(harm->runs[1]), str_count(tune->whole_runs),
+               harm->unexpected ? "harm" : "expected harm",
+               harm_title_with_split(id, tune->lost_writes), str_count(harm->runs[1]),
+               str_count(tune->whole_runs),
                chosen_of(tune)->ends & 1U << id ? "No run with this advice had that problem."
                                                 : "This advice does not fix that problem.",
                harm->seed);

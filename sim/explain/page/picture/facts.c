@@ -313,7 +313,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     const struct run *run = source->report->run;
     struct head head = run_head(source->report);
     if (head.judgement.word != JUDGED_PASS && !source->report->live)
-        head.subject = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
+        head.ran = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
     struct explain explain = *source->explain;
     explain.below_head = true;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),

@@ -1,6 +1,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/chain.h"
+#include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/partition_log.h"
 
 /* Returns the nodes that are down and that the scenario never restarts. The set is empty until the
@@ -21,19 +22,6 @@ static struct raft_set permanently_down_nodes(const struct cluster_state *cluste
                 raft_set_add(&gone, id);
     }
     return gone;
-}
-
-/* Adds the nodes that have lost their disks to `gone`, and returns their number. */
-static uint32_t add_nodes_with_lost_disks(const struct cluster_state *cluster,
-                                          struct raft_set *gone)
-{
-    uint32_t count = 0;
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (has_lost_disk(cluster, id)) {
-            raft_set_add(gone, id);
-            count++;
-        }
-    return count;
 }
 
 /* Returns the last index up to which the node's log matches the committed log. */
@@ -80,45 +68,67 @@ static uint64_t count_overwritten_entries(const struct cluster_state *cluster)
     return count;
 }
 
-struct data_loss {
-    uint64_t lost, stranded; /* records that are lost, or exist only on failed nodes */
-    uint64_t entries;        /* Raft entries that exist only on failed nodes */
-    uint64_t overwritten;    /* Raft entries that a later leader lacks */
-    bool erased;             /* all permanently failed nodes have lost their disks */
+/* Acknowledged Kafka records and committed Raft entries. */
+struct writes {
+    uint64_t records, entries;
 };
 
-/* Counts the committed Raft entries and acknowledged records that are lost, or that exist only on
- * permanently failed nodes or lost disks. */
+struct data_loss {
+    struct writes dropped; /* a later leader lacks them */
+    struct writes erased;  /* their only copies were on lost disks */
+    struct writes offline; /* their only remaining copies are on nodes that stay down */
+};
+
+/* Counts the writes that only the `gone` nodes hold. `logs` is NULL if replicas are unknown. */
+static struct writes count_writes_only_on(const struct cluster_state *cluster,
+                                          const struct partition_logs *logs, struct raft_set gone)
+{
+    if (!raft_set_next(&gone, 0))
+        return (struct writes){0};
+    uint64_t entries = count_entries_only_on(cluster, &gone);
+    /* A running node's replicas already reflect the loss of its disk. */
+    for (uint32_t id = 0; (id = raft_set_next(&gone, id));)
+        if (cluster->nodes[id]->running)
+            raft_set_remove(&gone, id);
+    return (struct writes){logs ? partition_logs_stranded(logs, cluster, &gone) : 0, entries};
+}
+
 static struct data_loss count_data_loss(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     const struct partition_logs *logs =
         cluster->brokers ? measures_state(view->measures, &family_produce) : NULL;
     if (!cluster_knows(cluster, KNOWS_LOGS))
-        return (struct data_loss){.lost = logs ? logs->tally.now[COUNT_LOST] : 0};
-    struct raft_set gone = permanently_down_nodes(cluster);
-    uint32_t erased = add_nodes_with_lost_disks(cluster, &gone);
-    bool any_gone = raft_set_next(&gone, 0) != 0;
-    struct data_loss data = {.entries = any_gone ? count_entries_only_on(cluster, &gone) : 0,
-                             .erased = erased && raft_set_count(&gone) == erased};
-    if (stream_find_loss(cluster->stream))
-        data.overwritten = count_overwritten_entries(cluster);
-    if (data.overwritten)
-        data.entries = 0; /* `overwritten` already counts the entries that the leader lacks */
-    if (!logs || !cluster_knows(cluster, KNOWS_REPLICAS))
-        return data;
-    data.lost = logs->tally.now[COUNT_LOST];
-    for (uint32_t id = 0; erased && (id = raft_set_next(&gone, id));)
-        /* A running node's replicas already reflect the loss of its disk. */
-        if (cluster->nodes[id]->running)
-            raft_set_remove(&gone, id);
-    data.stranded = raft_set_next(&gone, 0) ? partition_logs_stranded(logs, cluster, &gone) : 0;
+        return (struct data_loss){.dropped.records = logs ? logs->tally.now[COUNT_LOST] : 0};
+    if (!cluster_knows(cluster, KNOWS_REPLICAS))
+        logs = NULL;
+    struct raft_set wiped = {{0}}, gone = permanently_down_nodes(cluster);
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (has_lost_disk(cluster, id)) {
+            raft_set_add(&wiped, id);
+            raft_set_add(&gone, id);
+        }
+    const struct writes missing = count_writes_only_on(cluster, logs, gone);
+    const struct writes erased = count_writes_only_on(cluster, logs, wiped);
+    must(erased.records <= missing.records && erased.entries <= missing.entries);
+    struct data_loss data = {
+        {logs ? logs->tally.now[COUNT_LOST] : 0,
+         stream_find_loss(cluster->stream) ? count_overwritten_entries(cluster) : 0},
+        erased,
+        {missing.records - erased.records, missing.entries - erased.entries}};
+    if (data.dropped.entries) /* that already counts all entries that the leader lacks */
+        data.erased.entries = data.offline.entries = 0;
     return data;
+}
+
+static uint64_t count_writes(struct writes writes)
+{
+    return writes.records + writes.entries;
 }
 
 static uint64_t total_loss(struct data_loss data)
 {
-    return data.lost + data.stranded + data.entries + data.overwritten;
+    return count_writes(data.dropped) + count_writes(data.erased) + count_writes(data.offline);
 }
 
 /* Counts the lost entries and records. The count is at least 1 if a violated safety rule proves a
@@ -133,31 +143,32 @@ static struct harm_sign detect_data_loss(const struct harm_view *view)
     return (struct harm_sign){.count = max_u64(total_loss(count_data_loss(view)), proven)};
 }
 
-static const char *describe_stranded_data(struct data_loss data)
+/* Returns the start of a clause, such as "3 acknowledged records were". */
+static const char *counted(uint64_t count, const char *one, const char *many)
 {
-    uint64_t count = data.stranded + data.entries;
-    if (data.erased && count)
-        return str("%s acknowledged %s stored only on disks that were lost", str_count(count),
-                   count == 1 ? "write was" : "writes were");
-    return JOIN(", ",
-                IF(data.stranded, "%s acknowledged %s only on brokers that never return",
-                   str_count(data.stranded), data.stranded == 1 ? "record is" : "records are"),
-                IF(data.entries, "%s committed %s only on nodes that never return",
-                   str_count(data.entries), data.entries == 1 ? "entry is" : "entries are"));
+    return str("%s %s", str_count(count), count == 1 ? one : many);
 }
 
 static const char *describe_data_loss(const struct harm_view *view, const struct harm_sign *result)
 {
-    struct data_loss data = count_data_loss(view);
+    const struct data_loss data = count_data_loss(view);
+    const struct writes dropped = data.dropped, offline = data.offline;
+    uint64_t erased = count_writes(data.erased);
     (void)result;
     if (!total_loss(data))
         return "at least one write was lost";
-    return JOIN(", ",
-                IF(data.overwritten, "%s committed %s lost", str_count(data.overwritten),
-                   data.overwritten == 1 ? "entry was" : "entries were"),
-                IF(data.lost, "%s acknowledged %s lost", str_count(data.lost),
-                   data.lost == 1 ? "record was" : "records were"),
-                describe_stranded_data(data));
+    return JOIN(
+        ", ",
+        IF(dropped.entries, "%s lost",
+           counted(dropped.entries, "committed entry was", "committed entries were")),
+        IF(dropped.records, "%s lost",
+           counted(dropped.records, "acknowledged record was", "acknowledged records were")),
+        IF(erased, "%s stored only on disks that were lost",
+           counted(erased, "acknowledged write was", "acknowledged writes were")),
+        IF(offline.records, "%s only on brokers that never return",
+           counted(offline.records, "acknowledged record is", "acknowledged records are")),
+        IF(offline.entries, "%s only on nodes that never return",
+           counted(offline.entries, "committed entry is", "committed entries are")));
 }
 
 static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
@@ -187,3 +198,27 @@ const struct harm harm_data_lost = {
     .text = describe_data_loss,
     .part = find_part,
 };
+
+/* ---- the metric of the part that is not destroyed ---- */
+
+/* It is neither better nor worse: a rise may mean that less was destroyed. */
+static const struct metric offline_metric = {
+    "data.offline", "the part of data.lost that is intact, but only on nodes that stay down",
+    UNIT_COUNT, METRIC_RUN, WORSE_NEITHER};
+
+static struct value offline_value(const void *state, const struct measures *measures, uint32_t row,
+                                  const struct period *period)
+{
+    const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
+    (void)state, (void)row;
+    if (period->window > 0 || harms_have(harms_not_checked(view.cluster), HARM_data_lost))
+        return (struct value){0};
+    bool has_data = view.cluster->brokers || view.cluster->commands;
+    return value_of(has_data ? (double)count_writes(count_data_loss(&view).offline) : 0);
+}
+
+const struct family family_offline_data = {.metrics = &offline_metric,
+                                           .count = 1,
+                                           .row_needs = (const uint32_t[]){KNOWS_LOGS},
+                                           .rows_at_end = ALL_ROWS,
+                                           .value = offline_value};

@@ -349,11 +349,15 @@ static const char *describe_reason(const struct harm_view *view, uint32_t subjec
     return str("%s had too few replicas to accept writes", client_or_partition_text(scenario, who));
 }
 
+const char *describe_wait_for_repair(const struct harm_view *view, const struct harm_sign *sign)
+{
+    return str("%s for %s", describe_reason(view, sign->subject), str_span(sign->length_ns));
+}
+
 static const char *describe_outage_without_failover(const struct harm_view *view,
                                                     const struct harm_sign *result)
 {
-    return str("the cluster did not survive the fault: %s for %s",
-               describe_reason(view, result->subject), str_span(result->length_ns));
+    return str("the cluster did not survive the fault: %s", describe_wait_for_repair(view, result));
 }
 
 static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
