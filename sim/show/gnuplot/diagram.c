@@ -188,7 +188,7 @@ static const char *axis_label(const struct axis *axis)
     const char *scale = IF(axis->log, ", log scale");
     if (axis->time)
         return str("%s (%s%s)", axis->label, is_shown_in_seconds(axis) ? "s" : "ms", scale);
-    return strstr(axis->label, "log scale") ? axis->label : str("%s%s", axis->label, scale);
+    return axis->tail ? axis->label : str("%s%s", axis->label, scale);
 }
 
 /* Adds a tick that is named by its number, unless it lies outside the axis. */

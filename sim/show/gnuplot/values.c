@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/html.h"
+#include "sim/base/paths.h"
 #include "sim/show/gnuplot/diagram.h"
 
 /* The minimum distance between tooltip points of a dense curve, as a share of the plot area. */
@@ -18,7 +19,8 @@ static const char *axis_value(const struct axis *axis, double value)
     if (axis->time)
         return str_span_ms(value);
     double shown = axis->tail ? 100 - 100 * pow(10, -value) : value;
-    return str("%s%s", str_number(shown, value < 1 ? 4 : 2), IF(strstr(axis->label, "(%"), " %%"));
+    return str("%s%s", str_number(shown, value < 1 ? 4 : 2),
+               IF(axis->tail || ends_with(axis->label, "(%)"), " %%"));
 }
 
 /* Returns a tooltip, such as "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */

@@ -8,6 +8,7 @@
 #include "sim/study/change/named.h"
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
+#include "sim/study/compare/subject_chart.h"
 
 enum { NAME_COLUMNS = 60 };
 
@@ -32,7 +33,21 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
 
 const struct comparison *comparison_to_chart(const struct compare_report *report)
 {
-    const struct comparison *c = report->variants[1].change.deciding;
+    const struct change_verdict *change = &report->variants[1].change;
+    const struct subject subject = compare_pair_judgement(report).subject;
+    for (const struct comparison *c = change->comparisons; c < change->comparisons + change->count;
+         c++) {
+        const struct subject own = subject_of_comparison(c);
+        if (subjects_are_same(&own, &subject))
+            return c;
+    }
+    return change->deciding;
+}
+
+/* The files of the curves are written for some metric, even if the charted one has no samples. */
+static const struct comparison *comparison_for_curves(const struct compare_report *report)
+{
+    const struct comparison *c = comparison_to_chart(report);
     return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
 }
 
@@ -56,7 +71,7 @@ const char *scenario_legend_label(const struct compare_report *report, uint32_t 
  * metric. */
 static void add_tail_curves(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = comparison_to_chart(report);
+    const struct comparison *c = comparison_for_curves(report);
     tail_axis(&diagram->y);
     bool time = compared_metric(c)->unit == UNIT_MS;
     diagram->x = (struct axis){.label = chart_metric_name(c), .time = time};
@@ -143,21 +158,34 @@ void chart_both_amounts(const struct result_summary *summary, const char *const 
     diagram->x.to = diagram->x.to > 0 ? diagram->x.to * 1.06 : 1;
 }
 
+const char *chart_subject_as_bars(const struct compare_report *report, struct diagram *diagram)
+{
+    const struct subject subject = compare_pair_judgement(report).subject;
+    const struct result_summary summary = summarise_for_first_chart(report);
+    bool of_runs = is_counted_in_runs(&subject);
+    *diagram = new_titled_diagram(report, of_runs ? "" : summary.title);
+    if (of_runs)
+        return chart_runs_with_subject(report, &subject, diagram);
+    chart_both_amounts(&summary, (const char *const[]){"A", "B"}, diagram);
+    if (!diagram->count || strcmp(summary.texts[0], summary.texts[1]) != 0)
+        return NULL;
+    return str("%s: %s, under both A and B.", result_summary_heading(&summary), summary.texts[0]);
+}
+
 enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
                                   const char *name, struct error *error)
 {
     struct diagram curves = new_titled_diagram(report, "distribution");
     struct diagram quantiles = new_titled_diagram(report, "tail");
-    const struct result_summary summary = summarise_for_first_chart(report);
-    struct diagram bars = new_titled_diagram(report, summary.title);
+    struct diagram bars;
     const char *names[] = {"A", "B"};
     const char *labels[] = {scenario_legend_label(report, 0), scenario_legend_label(report, 1)};
-    chart_both_amounts(&summary, names, &bars);
-    chart_both_curves(comparison_to_chart(report), names, labels, &curves);
+    chart_subject_as_bars(report, &bars);
+    chart_both_curves(comparison_for_curves(report), names, labels, &curves);
     add_tail_curves(report, &quantiles);
     if (!quantiles.count)
         fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",
-                report->runs->metrics[comparison_to_chart(report)->metric].name);
+                report->runs->metrics[comparison_for_curves(report)->metric].name);
     enum drawn first =
         draw_and_close_diagram(&curves, folder, str("%s" CURVES_SUFFIX, name), error);
     enum drawn second = draw_and_close_diagram(&quantiles, folder, name, error);

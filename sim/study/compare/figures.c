@@ -115,11 +115,10 @@ static struct result_summary summarise_objective(const struct compare_report *re
 {
     const struct objective_answer *before =
         find_matching_objective(&report->variants[0].objectives, answer);
-    return (struct result_summary){
-        SUMMARY_OF_OBJECTIVE, str("%s %s", answer->objective->text, answer->limit->text),
-        .texts = {before ? before->value_text : "-", answer->value_text},
-        .result = objective_state_name(answer->state),
-        .objective = (uint32_t)(answer - report->variants[1].objectives.items)};
+    return (struct result_summary){SUMMARY_OF_OBJECTIVE,
+                                   str("%s %s", answer->objective->text, answer->limit->text),
+                                   .texts = {before ? before->value_text : "-", answer->value_text},
+                                   .result = objective_state_name(answer->state)};
 }
 
 const char *result_summary_heading(const struct result_summary *summary)
@@ -131,14 +130,6 @@ const char *chart_metric_name(const struct comparison *c)
 {
     bool is_key = plain_name(c) == c->runs->metrics[c->metric].name;
     return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
-}
-
-/* Returns true if an unmet objective comes before the comparison with the original scenario. */
-static bool is_missed_objective_reported_first(const struct compare_report *report)
-{
-    const struct variant *variant = &report->variants[1];
-    return !compare_is_unsafe(report->runs) &&
-           objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
 }
 
 struct result_summary summarise_change(const struct change_verdict *change, bool harms_first,
@@ -157,27 +148,21 @@ struct result_summary summarise_change(const struct change_verdict *change, bool
 
 struct result_summary summarise_main_result(const struct compare_report *report)
 {
-    const struct change_verdict *change = &report->variants[1].change;
-    const struct objective_answer *answer = first_unmet_objective(&report->variants[1].objectives);
-    if (answer && is_missed_objective_reported_first(report))
-        return summarise_objective(report, answer);
-    const struct objective_answers *answers = &report->variants[1].objectives;
-    for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {
-        answer = find_matching_objective(&report->variants[0].objectives, &answers->items[i]);
-        if (answer && answer->state != OBJECTIVE_UNDECIDED &&
-            answer->state != answers->items[i].state)
-            return summarise_objective(report, &answers->items[i]);
-    }
-    struct compare_finding first = findings_in_order(report).items[0];
-    return summarise_change(change, first.kind == FOUND_HARMS,
-                            first.comparison ? first.comparison : change->deciding);
+    const struct variant *b = &report->variants[1];
+    const struct subject subject = compare_pair_judgement(report).subject;
+    if (subject.kind == SUBJECT_OBJECTIVE)
+        return summarise_objective(report, answer_of_subject(&b->objectives, &subject));
+    if (subject.harms || subject.kind == SUBJECT_FAILED_CHECKS)
+        return summarise_harm(&b->change.harms,
+                              subject.harms ? harms_first_in_table(subject.harms) : ROW_MISSED);
+    return summarise_change(&b->change, false, comparison_to_chart(report));
 }
 
 struct result_summary summarise_for_first_chart(const struct compare_report *report)
 {
     const struct result_summary lead = summarise_main_result(report);
-    const struct change_verdict *change = &report->variants[1].change;
-    if (lead.kind != SUMMARY_OF_TIMES || !change->veto.count || change_gate(change) != VERDICT_PASS)
+    if (lead.kind != SUMMARY_OF_TIMES ||
+        compare_pair_judgement(report).subject.kind != SUBJECT_TIMEOUT)
         return lead;
     struct result_summary churn = {SUMMARY_OF_AMOUNT, "leader changes per run", .unit = "mean"};
     for (uint32_t side = 0; side < 2; side++) {

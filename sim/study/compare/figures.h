@@ -15,7 +15,6 @@ struct result_summary {
     struct value values[2];
     const char *texts[2];
     const char *result; /* the verdict, such as "better" or "missed" */
-    uint32_t objective; /* index into the changed scenario's objectives, for SUMMARY_OF_OBJECTIVE */
 };
 
 struct result_summary summarise_harm(const struct harm_comparison *harms, uint32_t row);
@@ -23,8 +22,7 @@ struct result_summary summarise_riskier_ack_runs(const struct harm_comparison *h
 /* Returns both scenarios' values of the statistic or rate that best shows how this metric
  * changed. */
 struct result_summary summarise_metric_change(const struct comparison *c);
-/* Returns both scenarios' values of the objective, harm or metric that the report's opening verdict
- * names first. */
+/* Returns both scenarios' values of the judgement's subject. */
 struct result_summary summarise_main_result(const struct compare_report *report);
 /* Returns the main result, unless the verdict begins with a timeout that is too short and B changed
  * leaders more often. The chart then shows those changes, not the time that B gained. */
@@ -38,6 +36,9 @@ struct result_summary summarise_change(const struct change_verdict *change, bool
  * for the marks; `labels` are for the legend. */
 void chart_both_curves(const struct comparison *c, const char *const names[2],
                        const char *const labels[2], struct diagram *diagram);
+/* Sets `diagram` to bars of the judgement's subject. It has no series if that is a time or an
+ * objective. Returns NULL, or a sentence for the page if the bars are equal. */
+const char *chart_subject_as_bars(const struct compare_report *report, struct diagram *diagram);
 /* Adds a bar for each scenario, if the summary is of an amount. */
 void chart_both_amounts(const struct result_summary *summary, const char *const names[2],
                         struct diagram *diagram);

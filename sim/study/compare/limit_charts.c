@@ -18,6 +18,17 @@ const struct objective_answer *find_matching_objective(const struct objective_an
     return NULL;
 }
 
+const struct objective_answer *answer_of_subject(const struct objective_answers *answers,
+                                                 const struct subject *subject)
+{
+    for (uint32_t i = 0; i < answers->count; i++) {
+        const struct subject own = subject_of_objective(NULL, &answers->items[i]);
+        if (subjects_are_same(&own, subject))
+            return &answers->items[i];
+    }
+    return NULL;
+}
+
 /* A configuration's name that is wider than this gets a line of its own in the chart. */
 enum { NAME_COLUMNS = 16 };
 
@@ -46,7 +57,8 @@ static void add_configuration_bar(struct diagram *diagram, const struct objectiv
 {
     static const enum colour colours[] = {
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
-    const char *words = str("%s, %s", answer->value_text, objective_state_name(answer->state));
+    const char *words = str("%s, %s%s", answer->value_text, objective_state_name(answer->state),
+                            IF(lost_writes_are_all_offline(answer->lost), "; none destroyed"));
     if (text_width(name) > NAME_COLUMNS)
         series_add_label(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top + .12},
                          name);
@@ -80,15 +92,15 @@ static struct diagram build_objective_chart(const struct charted_configurations 
     return diagram;
 }
 
-/* The chart of such an objective says nothing, so only its files are written. */
-static bool is_met_with_one_value(const struct charted_configurations *configurations,
-                                  const struct objective_answer *wanted)
+/* The chart of such an objective shows nothing, so only its files are written. */
+static bool has_one_value(const struct charted_configurations *configurations,
+                          const struct objective_answer *wanted)
 {
     for (uint32_t i = 0; i < configurations->count; i++) {
         const struct objective_answer *answer =
             find_matching_objective(configurations->answers[i], wanted);
         if (answer &&
-            (answer->state != OBJECTIVE_MET || strcmp(answer->value_text, wanted->value_text) != 0))
+            (answer->state != wanted->state || strcmp(answer->value_text, wanted->value_text) != 0))
             return false;
     }
     return true;
@@ -100,15 +112,23 @@ bool draw_objective_charts(const struct charted_configurations *configurations, 
     if (!configurations->count || !configurations->answers[configurations->count - 1]->count)
         return true;
     const struct objective_answers *last = configurations->answers[configurations->count - 1];
+    const struct objective_answer *first = answer_of_subject(last, configurations->first);
     bool drawn = true;
     for (uint32_t place = 0; drawn && place < last->count; place++) {
-        uint32_t i = (configurations->first + place) % last->count;
+        uint32_t i = ((first ? (uint32_t)(first - last->items) : 0) + place) % last->count;
         struct diagram diagram = build_objective_chart(configurations, &last->items[i]);
         const char *file = str(FILE_NAME, name, i + 1);
         drawn = diagram_draw(&diagram, folder, file, error) != DRAWN_FAILED;
-        if (!is_met_with_one_value(configurations, &last->items[i]))
-            web_figure(page, &(struct web_figure){folder, file, text_of(&diagram.title),
-                                                  "The vertical line is the objective's limit."});
+        const struct objective_answer *answer = &last->items[i];
+        if (!has_one_value(configurations, answer))
+            web_figure(page, &(struct web_figure){
+                                 folder, file, text_of(&diagram.title),
+                                 SENTENCES(IF(answer->runs > 1, "Each bar is the worst run."),
+                                           "The vertical line is the objective's limit.")});
+        else if (answer->state != OBJECTIVE_MET)
+            DOC_SAY(page, str("Every setting gives the same result for %s: %s, %s.",
+                              objective_name_text(answer), objective_value_text(answer),
+                              objective_state_name(answer->state)));
         diagram_close(&diagram);
     }
     return drawn;

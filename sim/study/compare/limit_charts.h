@@ -5,6 +5,7 @@
 
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/gnuplot/web.h"
+#include "sim/show/subject.h"
 #include "sim/study/batch/batch.h"
 
 /* The configurations to plot, such as the scenarios of `compare` or the candidate timeouts of
@@ -14,12 +15,15 @@ struct charted_configurations {
     struct short_text names[SIDES_MAX];
     const struct objective_answers *answers[SIDES_MAX];
     uint32_t count;
-    uint32_t first; /* the objective whose chart comes first */
+    const struct subject *first; /* if it is an objective, its chart comes first */
 };
 
 /* Returns the result with the same objective and limit as `wanted`, or NULL. */
 const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
                                                        const struct objective_answer *wanted);
+/* Returns NULL unless the subject is one of these objectives. */
+const struct objective_answer *answer_of_subject(const struct objective_answers *answers,
+                                                 const struct subject *subject);
 /* Draws NAME-objective-1.svg and so on, and adds them to the page's open grid of figures. Returns
  * false if drawing failed. */
 bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,

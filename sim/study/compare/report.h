@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "sim/show/gnuplot/diagram.h"
+#include "sim/show/gnuplot/web.h"
 #include "sim/show/grid.h"
 #include "sim/show/judgement.h"
 #include "sim/show/objectives.h"
@@ -223,16 +224,25 @@ void print_comparison_csv(const struct compare_report *report, FILE *out);
 void compare_print_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
 #define BARS_SUFFIX "-verdict"
-/* Returns the comparison of the metric that decided the verdict, or of the first printed metric if
- * the deciding one has no samples. */
+/* Returns a side's value for a card, and its caption. A cold start never stands beside a failover.
+ */
+struct web_number compare_side_result(const struct compare_report *report, uint32_t side,
+                                      enum result_kind kind);
+/* Returns the comparison of the judgement's subject if that is a metric, or else the one that
+ * decided among the metrics. */
 const struct comparison *comparison_to_chart(const struct compare_report *report);
 /* Draws that metric into the folder. NAME.svg has the tails of A and B, and NAME-curves.svg their
  * whole curves. If a harm or another amount decides, NAME-verdict.svg has its two bars. */
 enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
                                   const char *name, struct error *error);
-/* Adds the charts of the sides' objectives to a page. False: drawing failed. */
-bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
-                                const char *name, struct doc *page, struct error *error);
+/* Adds the charts of the sides' objectives to a page, beginning with that of `subject`, if it
+ * is one. False: drawing failed. */
+struct objective_charts {
+    const struct subject *subject;
+    const char *folder, *name;
+};
+bool draw_comparison_objectives(const struct compare_report *report, struct objective_charts charts,
+                                struct doc *page, struct error *error);
 /* Copies the finite values of a sorted sample. The caller frees `items`. */
 struct drawn_samples samples_to_draw(const struct sample *sample);
 /* Returns "B: cluster.raft.pre_vote=false", as in the key of a chart. */

@@ -191,6 +191,16 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
     doc_grid(doc, &table.grid);
 }
 
+struct web_number compare_side_result(const struct compare_report *report, uint32_t side,
+                                      enum result_kind kind)
+{
+    const struct results *own = &report->runs->sides[side].sweep.results,
+                         *other = &report->runs->sides[!side].sweep.results;
+    if (kind == RESULT_CONVERGENCE && !results_main_failover(own) && results_main_failover(other))
+        return (struct web_number){"none", "no leader was lost"};
+    return (struct web_number){results_main_value(own, kind), results_caption(own, kind)};
+}
+
 /* ---- a narrow terminal: one row each for A and B ---- */
 
 static void print_row_per_scenario(const struct compare_report *report, struct doc *doc)
@@ -201,10 +211,9 @@ static void print_row_per_scenario(const struct compare_report *report, struct d
                                     {.title = "Term churn per run"},
                                     {.title = "Failover p50"}}};
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
-        const struct results *results = &report->runs->sides[side].sweep.results;
         GRID_ROW(&grid, side_id(report, side));
         for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-            GRID_CELL(&grid, results_main_value(results, kind));
+            GRID_CELL(&grid, compare_side_result(report, side, kind).value);
     }
     doc_grid(doc, &grid);
 }

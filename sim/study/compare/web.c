@@ -1,60 +1,113 @@
 /* This file writes the comparison as a web page, with the same tables as in the terminal. */
 #include "sim/show/gnuplot/web.h"
 
+#include <math.h>
+
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
 
-/* Adds the row of summary boxes: convergence, term churn and failover. */
+static void add_tile(const char *title, const struct web_number sides[2], struct doc *doc)
+{
+    web_tile(doc, &(struct web_tile){title,
+                                     {{sides[0].value, str("A: %s", sides[0].label)},
+                                      {sides[1].value, str("B: %s", sides[1].label)}},
+                                     ""});
+}
+
+static struct web_number wait_of(const struct results *results)
+{
+    if (!results->waits.count)
+        return (struct web_number){"none", "no wait was measured"};
+    return (struct web_number){result_time_text(results->waits.p50), results_wait_caption(results)};
+}
+
+/* Adds the row of summary boxes: convergence, term churn, failover, and the wait of any clients. */
 static void add_tiles(const struct compare_report *report, struct doc *doc)
 {
+    const struct results *a = &report->runs->sides[0].sweep.results,
+                         *b = &report->runs->sides[1].sweep.results;
     doc_print(doc, "<div class=\"tiles\">\n");
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        const struct results *a = &report->runs->sides[0].sweep.results,
-                             *b = &report->runs->sides[1].sweep.results;
-        web_tile(doc, &(struct web_tile){
-                          result_name(kind),
-                          {{results_main_value(a, kind), str("A: %s", results_caption(a, kind))},
-                           {results_main_value(b, kind), str("B: %s", results_caption(b, kind))}},
-                          ""});
-    }
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        add_tile(result_name(kind),
+                 (struct web_number[]){compare_side_result(report, 0, kind),
+                                       compare_side_result(report, 1, kind)},
+                 doc);
+    if (a->waits.count || b->waits.count)
+        add_tile(results_wait_name(a->producers ? b : a),
+                 (struct web_number[]){wait_of(a), wait_of(b)}, doc);
     doc_print(doc, "</div>\n");
 }
 
-static void add_headline_bar_chart(const struct result_summary *lead, const char *folder,
-                                   const char *name, struct doc *doc)
+/* Returns false if the subject has no bars. */
+static bool add_subject_bars(const struct compare_report *report, const char *folder,
+                             const char *name, struct doc *doc)
 {
-    web_figure(doc, &(struct web_figure){folder, str("%s" BARS_SUFFIX, name), lead->title,
-                                         "The result that the verdict names first."});
+    struct diagram bars;
+    const char *sentence = chart_subject_as_bars(report, &bars);
+    bool has_bars = bars.count > 0;
+    if (sentence)
+        DOC_SAY(doc, sentence);
+    else if (has_bars)
+        web_figure(doc,
+                   &(struct web_figure){folder, str("%s" BARS_SUFFIX, name), text_of(&bars.title),
+                                        "The result that the verdict names first."});
+    diagram_close(&bars);
+    return has_bars;
 }
 
-static void add_distribution_charts(const struct compare_report *report, const char *folder,
+static bool has_one_value(const struct comparison *c)
+{
+    double least = INFINITY, most = -INFINITY;
+    for (const struct sample *sample = c->samples; sample < c->samples + 2; sample++) {
+        least = sample->count ? fmin(least, sample->items[0].value) : least;
+        most = sample->count ? fmax(most, sample->items[sample->count - 1].value) : most;
+    }
+    return !(least < most);
+}
+
+static bool has_moved(const struct comparison *c)
+{
+    for (int row = CHANGE_P50; row < CHANGES; row++)
+        if (c->changes[row].judged != RATING_SAME)
+            return true;
+    return false;
+}
+
+static void add_distribution_charts(const struct comparison *c, const char *folder,
                                     const char *name, struct doc *doc)
 {
-    const char *metric = chart_metric_name(comparison_to_chart(report));
-    web_figure(
-        doc, &(struct web_figure){folder, str("%s" CURVES_SUFFIX, name), metric,
-                                  "All samples of this metric. A side without any has no curve."});
-    web_figure(doc, &(struct web_figure){
-                        folder, name, metric,
-                        "The tail of the distribution, on a logarithmic axis. Bands are 95 % "
-                        "intervals. A curve stops where there are too few runs for an interval."});
+    const char *metric = chart_metric_name(c);
+    const struct value median = c->changes[CHANGE_P50].b;
+    if (has_one_value(c)) {
+        DOC_SAY(doc, IF(median.known && isfinite(median.number), "Every sample of %s is %s.",
+                        metric, compared_amount(c, median.number)));
+        return;
+    }
+    struct strs caption = STRS("All samples of this metric.");
+    for (int side = 0; side < 2; side++)
+        if (c->samples[side].count == c->unended[side])
+            strs_add(&caption,
+                     str("%s has no finished sample, and so no curve.", side ? "B" : "A"));
+    web_figure(doc, &(struct web_figure){folder, str("%s" CURVES_SUFFIX, name), metric,
+                                         strs_join(caption, " ")});
+    if (c->changes[CHANGE_P90].bounded)
+        web_figure(doc,
+                   &(struct web_figure){
+                       folder, name, metric,
+                       "The tail of the distribution, on a logarithmic axis. Bands are 95 % "
+                       "intervals. A curve stops where there are too few runs for an interval."});
 }
 
-bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
-                                const char *name, struct doc *page, struct error *error)
+bool draw_comparison_objectives(const struct compare_report *report, struct objective_charts charts,
+                                struct doc *page, struct error *error)
 {
     struct charted_configurations settings = {.count = report->side_count};
-    if (!report->axis_count)
-        settings.first = summarise_main_result(report).objective;
     for (uint32_t side = 0; side < report->side_count; side++) {
         settings.names[side] = side_name(report, side);
         settings.answers[side] = &report->variants[side].objectives;
-        const struct objective_answer *missed =
-            objectives_find(settings.answers[side], OBJECTIVE_MISSED);
-        if (report->axis_count && missed)
-            settings.first = (uint32_t)(missed - settings.answers[side]->items);
     }
-    return draw_objective_charts(&settings, folder, name, page, error);
+    settings.first = charts.subject;
+    return draw_objective_charts(&settings, charts.folder, charts.name, page, error);
 }
 
 /* Writes the comparison's index.html into `folder`, and draws the objectives' charts for it.
@@ -67,19 +120,27 @@ static bool write_index_html(const struct compare_report *report, const char *fo
     compare_print_head(report, &doc);
     compare_notes(report, &doc);
     add_tiles(report, &doc);
-    struct result_summary lead = summarise_for_first_chart(report);
+    const struct subject subject = compare_pair_judgement(report).subject;
+    const struct objective_charts objectives = {&subject, folder, name};
+    const struct comparison *c = comparison_to_chart(report);
+    bool of_objective = subject.kind == SUBJECT_OBJECTIVE, drawn = true, has_curves = false;
     doc_print(&doc, "<div class=\"figures\">\n");
-    if (lead.kind == SUMMARY_OF_AMOUNT)
-        add_headline_bar_chart(&lead, folder, name, &doc);
-    if (lead.kind != SUMMARY_OF_OBJECTIVE)
-        add_distribution_charts(report, folder, name, &doc);
-    bool drawn = draw_comparison_objectives(report, folder, name, &doc, error);
-    if (lead.kind == SUMMARY_OF_OBJECTIVE)
-        add_distribution_charts(report, folder, name, &doc);
+    if (of_objective)
+        drawn = draw_comparison_objectives(report, objectives, &doc, error);
+    else
+        has_curves = !add_subject_bars(report, folder, name, &doc);
+    if (has_curves)
+        add_distribution_charts(c, folder, name, &doc);
     doc_print(&doc, "</div>\n");
     DOC_SECTION(&doc, "Convergence, term churn and failover", .anchor = "results");
     compare_print_results(report, &doc);
     DOC_SECTION(&doc, "What changed", .anchor = "changes");
+    doc_print(&doc, "<div class=\"figures\">\n");
+    if (!has_curves && has_moved(c))
+        add_distribution_charts(c, folder, name, &doc);
+    if (!of_objective)
+        drawn = draw_comparison_objectives(report, objectives, &doc, error);
+    doc_print(&doc, "</div>\n");
     compare_details(report, &doc);
     DOC_SECTION(&doc, "What was compared", .anchor = "sides");
     compare_settings(report, &doc);

@@ -2,8 +2,10 @@
  * combination gets its own horizontal strip (a lane). */
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 #include "sim/show/gnuplot/web.h"
+#include "sim/study/compare/subject_chart.h"
 #include "sim/study/matrix/matrix.h"
 
 enum { LINES_MAX = COLOURS - 1, NAME_COLUMNS = 38, NO_AXIS = AXES_MAX };
@@ -18,7 +20,8 @@ struct canvas {
     enum drawn drawn;
     uint32_t along; /* the parameter on the x axis, or NO_AXIS if rows are drawn as lanes */
     struct diagram diagram;
-    struct strs notes; /* of the diagram */
+    struct strs notes;     /* of the diagram */
+    struct strs constants; /* the results that have one value, and so no chart on the page */
 };
 
 /* Returns true unless the parameter combination is green, that is, passed without a warning. */
@@ -50,8 +53,9 @@ static void draw_chart_into_page(struct canvas *canvas, const char *suffix, cons
     if (diagram->count && canvas->drawn != DRAWN_FAILED) {
         enum drawn drawn = diagram_draw(diagram, canvas->folder, file, canvas->error);
         canvas->drawn = drawn > canvas->drawn ? drawn : canvas->drawn;
-        web_figure(canvas->page,
-                   &(struct web_figure){canvas->folder, file, text_of(&diagram->title), caption});
+        if (caption)
+            web_figure(canvas->page, &(struct web_figure){canvas->folder, file,
+                                                          text_of(&diagram->title), caption});
     }
     diagram_close(diagram);
     canvas->notes = (struct strs){0};
@@ -374,12 +378,42 @@ static const struct metric_series *metric_with_plain_file_name(const struct matr
     return NULL;
 }
 
+/* Returns the value that all rows have in all statistics of the metric, or NULL. */
+static const char *only_value(const struct matrix *matrix, const struct metric_series *metric)
+{
+    const char *first =
+        table_format_statistic(metric->values[0][STATISTIC_TYPICAL], metric->is_time);
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++) {
+            const struct table_statistic own = metric->values[row][statistic];
+            if ((own.known || statistic == STATISTIC_TYPICAL) &&
+                strcmp(table_format_statistic(own, metric->is_time), first) != 0)
+                return NULL;
+        }
+    return first;
+}
+
+/* Mentions the intervals only if some point lacks one. */
+static const char *metric_caption(const struct canvas *canvas, const struct metric_series *metric)
+{
+    bool has_interval = false, lacks_interval = false;
+    for (uint32_t row = 0; row < canvas->matrix->table.count; row++)
+        for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++) {
+            const struct table_statistic own = metric->values[row][statistic];
+            has_interval |= own.known && own.bounds.known;
+            lacks_interval |= own.known && !own.at_least && !own.bounds.known;
+        }
+    if (!has_interval)
+        return "This result has no confidence intervals.";
+    return SENTENCES(str("%s are 95 %% intervals.", canvas->along == NO_AXIS ? "Bars" : "Bands"),
+                     IF(lacks_interval, "A point has none if there were too few runs."));
+}
+
 /* Draws one metric as a line chart, or in lanes if no parameter suits the x axis. With several
  * parameters, each statistic (such as p50 and p99) gets its own line chart. */
 static void draw_metric_charts(struct canvas *canvas, const struct metric_series *metric)
 {
-    static const char *const captions[] = {"A point has no band if there were too few runs.",
-                                           "A point has no bar if there were too few runs."};
+    const char *value = only_value(canvas->matrix, metric);
     bool is_main = metric == metric_with_plain_file_name(canvas->matrix);
     const char *key = metric->in_table || metric->named ? metric->key : "headline";
     bool has_lanes = canvas->along == NO_AXIS;
@@ -393,11 +427,10 @@ static void draw_metric_charts(struct canvas *canvas, const struct metric_series
             fill_line_chart(canvas, metric, statistic, apart ? statistic : STATISTIC_TAIL);
         const char *suffix =
             JOIN("-", is_main ? "" : key, statistic ? metric->names[statistic] : "");
-        draw_chart_into_page(canvas, suffix,
-                             metric->source == JUDGED_BY_HARM || metric->source == JUDGED_BY_OUTAGES
-                                 ? "This result has no confidence intervals."
-                                 : captions[has_lanes]);
+        draw_chart_into_page(canvas, suffix, value ? NULL : metric_caption(canvas, metric));
     }
+    if (value && metric->values[0][STATISTIC_TYPICAL].known)
+        strs_add(&canvas->constants, str("%s (%s)", metric->title, value));
 }
 
 /* ---- whole distributions ---- */
@@ -542,31 +575,75 @@ static uint32_t choose_x_parameter(const struct matrix *matrix)
     return NO_AXIS;
 }
 
+/* Returns the series of the subject if it is a metric that has a chart, or else the main one. */
+static const struct metric_series *first_metric(const struct matrix *matrix,
+                                                const struct subject *subject)
+{
+    const struct compare_report *report = matrix->report;
+    for (uint32_t i = 0; subject->kind == SUBJECT_METRIC && i < matrix->metric_count; i++) {
+        const struct metric_series *series = &matrix->metrics[i];
+        if (series->source != JUDGED_BY_CRITERION || !(series->in_table || series->named))
+            continue;
+        uint32_t metric = report->criteria.items[series->index].metric;
+        if (strcmp(report->runs->metrics[metric].name, subject->measure) == 0)
+            return series;
+    }
+    return matrix->main_metric;
+}
+
+static void draw_runs_with_subject(struct canvas *canvas, const struct subject *subject)
+{
+    const struct metric_series *main_metric = canvas->matrix->main_metric;
+    if (main_metric && main_metric->source == JUDGED_BY_HARM &&
+        harms_have(subject->harms, main_metric->index))
+        return; /* its chart follows */
+    struct diagram bars = {0};
+    text_add(&bars.title, "%s: ", canvas->report->variants[0].scenario.name);
+    text_add(&bars.note, "%s per row", str_counted(canvas->report->runs->done, "run"));
+    const char *sentence = chart_runs_with_subject(canvas->report, subject, &bars);
+    const char *file = str("%s" BARS_SUFFIX, canvas->name);
+    if (sentence) {
+        DOC_SAY(canvas->page, sentence);
+    } else {
+        canvas->drawn = (enum drawn)max_u64(
+            canvas->drawn, diagram_draw(&bars, canvas->folder, file, canvas->error));
+        web_figure(canvas->page, &(struct web_figure){canvas->folder, file, text_of(&bars.title),
+                                                      "The result that the verdict names."});
+    }
+    diagram_close(&bars);
+}
+
 enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const char *name,
                        struct doc *page, struct error *error)
 {
     struct canvas canvas = {matrix, matrix->report, folder, name,
                             page,   error,          DRAWN,  .along = choose_x_parameter(matrix)};
-    bool missed = false;
-    for (uint32_t row = 0; row < matrix->table.count; row++)
-        missed |=
-            objectives_find(&matrix_row_variant(matrix, row)->objectives, OBJECTIVE_MISSED) != NULL;
+    const struct subject subject = matrix_judgement(matrix).subject;
+    const struct objective_charts objectives = {&subject, folder, name};
+    const struct metric_series *first = first_metric(matrix, &subject);
+    bool missed = subject.kind == SUBJECT_OBJECTIVE;
     doc_print(page, "<div class=\"figures\">\n");
-    if (missed && !draw_comparison_objectives(matrix->report, folder, name, page, error))
+    if (missed && !draw_comparison_objectives(matrix->report, objectives, page, error))
         return DRAWN_FAILED;
-    if (matrix->main_metric)
+    if (is_counted_in_runs(&subject) && matrix->table.count > 1)
+        draw_runs_with_subject(&canvas, &subject);
+    if (first)
+        draw_metric_charts(&canvas, first);
+    if (matrix->main_metric != first)
         draw_metric_charts(&canvas, matrix->main_metric);
     if (matrix->main_metric && matrix->report->axis_count == 2)
         draw_heat_map(&canvas, matrix->main_metric);
     for (uint32_t i = 0; i < matrix->metric_count; i++) {
         const struct metric_series *metric = &matrix->metrics[i];
-        if (metric != matrix->main_metric && (metric->in_table || metric->named))
+        if (metric != matrix->main_metric && metric != first && (metric->in_table || metric->named))
             draw_metric_charts(&canvas, metric);
     }
     draw_distributions(&canvas);
     bool drawn = canvas.drawn != DRAWN_FAILED &&
-                 (missed || draw_comparison_objectives(matrix->report, folder, name, page, error));
+                 (missed || draw_comparison_objectives(matrix->report, objectives, page, error));
     doc_print(page, "</div>\n");
+    DOC_SAY(page,
+            IF(canvas.constants.count, "The same in every row: %s.", strs_and(canvas.constants)));
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 

@@ -73,8 +73,7 @@ static struct judgement judge_row(const struct matrix *matrix, uint32_t row)
     const struct judgement own = sweep_judgement(&(struct sweep_report){.sweep = &sweep});
     const char *reason = own.reason;
     if (own.word == JUDGED_PASS && *missed->name)
-        return judgement_about((struct subject){.kind = SUBJECT_FAILED_CHECKS}, JUDGED_WARN,
-                               str("%s fails (%s).", missed->name, missed->value));
+        return judgement_of(JUDGED_WARN, str("%s fails (%s).", missed->name, missed->value));
     return judgement_around(own, own.word, ends_with(reason, ".") ? reason : str("%s.", reason));
 }
 

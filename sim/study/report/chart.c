@@ -89,6 +89,24 @@ bool chart_mark_percentile(struct diagram *diagram, const char *statistic, struc
     return true;
 }
 
+bool is_vertical_line(const struct drawn_samples *samples, const struct axis *x)
+{
+    enum { PARTS_OF_AXIS = 40 };
+    double from = axis_relative_position(x, samples->items[0]);
+    double to = axis_relative_position(x, samples->items[samples->count - 1]);
+    return samples->count == samples->all && (to - from) * PARTS_OF_AXIS < 1;
+}
+
+const char *sample_range_text(const struct drawn_samples *samples, const struct axis *x)
+{
+    const char *ends[2];
+    for (size_t i = 0; i < 2; i++) {
+        double value = samples->items[i * (samples->count - 1)];
+        ends[i] = x->time ? str_span_ms(value) : str_number(value, 4);
+    }
+    return strcmp(ends[0], ends[1]) == 0 ? ends[0] : str("between %s and %s", ends[0], ends[1]);
+}
+
 struct axis time_axis(const char *label, double least, double usual, double most)
 {
     enum { SQUEEZED = 12 };

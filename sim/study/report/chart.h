@@ -18,6 +18,14 @@ enum chart_place {
  * when it happened or, unless the sweep passed, how a run went wrong. */
 enum chart_answer { ANSWERS_DETAIL, ANSWERS_WHAT, ANSWERS_WHEN, ANSWERS_HOW, ANSWER_KINDS };
 
+/* What a page says about a chart. */
+struct chart_words {
+    const char *caption;
+    /* If the chart has only one value, the page has this instead. It is "" if the verdict already
+     * gives that value, and NULL if the chart is shown. */
+    const char *sentence;
+};
+
 struct chart {
     const char *name;       /* of its files */
     const char *caption;    /* how to read it: one or two sentences */
@@ -25,7 +33,9 @@ struct chart {
     enum chart_answer answers;
     /* Fills the diagram; adds no series where the study has nothing to show. */
     void (*fill)(const struct study *study, struct diagram *diagram);
-    /* Instead of that, for what is no diagram: draws it, and says in `words` what it shows. */
+    /* Instead of `fill` and `caption`, if the words depend on what is drawn. */
+    struct chart_words (*fill_and_describe)(const struct study *study, struct diagram *diagram);
+    /* Instead of those, for what is no diagram: draws it, and says in `words` what it shows. */
     enum drawn (*draw)(const struct study *study, const char *folder, struct text *words,
                        struct error *error);
 };
@@ -56,6 +66,10 @@ void chart_limit(struct diagram *diagram, const char *statistic, const struct bo
  * percentile or has no value. */
 bool chart_mark_percentile(struct diagram *diagram, const char *statistic, struct value value,
                            const char *value_text, enum colour colour);
+/* Returns true if the curve of these samples would be one vertical line on this axis. */
+bool is_vertical_line(const struct drawn_samples *samples, const struct axis *x);
+/* Returns "1.2 s" or "between 1.2 s and 1.21 s", for samples that would be drawn on this axis. */
+const char *sample_range_text(const struct drawn_samples *samples, const struct axis *x);
 /* An axis that holds all times from `least` to `most` ms. It is logarithmic if the longest would
  * squeeze the usual ones into a corner. */
 struct axis time_axis(const char *label, double least, double usual, double most);

@@ -11,6 +11,7 @@ struct picture {
     const struct chart *chart;
     enum chart_place place;
     const char *words; /* what it shows */
+    struct chart_words about;
 };
 
 /* What the parts of the page are about. */

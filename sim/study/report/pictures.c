@@ -2,14 +2,18 @@
 
 #include "sim/study/report/parts.h"
 
-static enum drawn draw_one(const struct study *study, const char *folder, const struct chart *chart,
+static enum drawn draw_one(const struct study *study, const char *folder, struct picture *picture,
                            struct text *words, struct error *error)
 {
+    const struct chart *chart = picture->chart;
     struct diagram diagram = {.count = 0};
     enum drawn drawn = DRAWN;
     if (chart->draw)
         return chart->draw(study, folder, words, error);
-    chart->fill(study, &diagram);
+    if (chart->fill)
+        chart->fill(study, &diagram);
+    else
+        picture->about = chart->fill_and_describe(study, &diagram);
     if (diagram.count > 0) {
         text_add(words, "%s: %s", text_of(&diagram.title), text_of(&diagram.note));
         for (size_t i = 0; i < diagram.count; i++)
@@ -30,12 +34,13 @@ enum drawn pictures_draw(struct report_page *page, struct error *error)
     for (size_t i = 0; i < chart_count() && all != DRAWN_FAILED; i++) {
         const struct chart *chart = chart_at(i);
         struct text words = {0};
-        enum drawn drawn = draw_one(page->study, page->folder, chart, &words, error);
+        struct picture one = {chart, answered[chart->answers] ? chart->place : PLACE_LEAD,
+                              .about.caption = chart->caption};
+        enum drawn drawn = draw_one(page->study, page->folder, &one, &words, error);
         all = drawn > all ? drawn : all;
         if (!words.count)
             continue;
-        const struct picture one = {chart, answered[chart->answers] ? chart->place : PLACE_LEAD,
-                                    str_take(&words)};
+        one.words = str_take(&words);
         page->pictures = str_scope_grow(page->pictures, page->picture_count, sizeof one);
         page->pictures[page->picture_count++] = one;
         answered[chart->answers] = true;
@@ -48,14 +53,17 @@ void add_figures(const struct report_page *report_page, enum chart_place place, 
 {
     for (size_t i = 0; i < report_page->picture_count && report_page->drawn; i++) {
         const struct picture *picture = &report_page->pictures[i];
-        if (picture->place == place)
+        if (picture->place == place && !picture->about.sentence)
             web_figure(doc, &(struct web_figure){report_page->folder, picture->chart->name,
-                                                 picture->words, picture->chart->caption});
+                                                 picture->words, picture->about.caption});
     }
 }
 
 void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
 {
+    for (size_t i = 0; i < report_page->picture_count; i++)
+        if (report_page->pictures[i].place == place)
+            DOC_SAY(doc, report_page->pictures[i].about.sentence);
     doc_print(doc, "<div class=\"figures\">\n");
     add_figures(report_page, place, doc);
     doc_print(doc, "</div>\n");

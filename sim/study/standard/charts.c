@@ -5,6 +5,7 @@
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/standard/compare.h"
 #include "sim/study/standard/parts.h"
+#include "sim/study/standard/print.h"
 
 #define WAITS_NAME "waits"
 #define OBJECTIVE_NAME "objective-%u"
@@ -113,6 +114,7 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
         new_fault_diagram(standard, (struct axis){.label = "wait", .time = true});
     text_add(&diagram.title, "Longest wait of a client");
     double widest_ms = 0;
+    bool has_endless = false;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         if (has_lane(row) && !row->outcome.sweep.results.waits.unended)
             widest_ms = fmax(widest_ms, row->outcome.sweep.results.waits.longest.ms);
@@ -122,6 +124,7 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
             continue;
         struct result_time wait = row->outcome.sweep.results.waits.longest;
         const struct compared_fault *compared = compared_fault_of(canvas, row);
+        has_endless |= wait.at_least;
         enum light light =
             compared ? traffic_light_of_fault(compared) : standard->table.rows[i].light;
         const char *before = IF(compared && compared->a && compared->a != row, " (A had %s)",
@@ -134,9 +137,10 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
                     light,
                     (compared ? meanings_of_change : meanings)[light]});
     }
-    return draw_chart(canvas, &diagram, WAITS_NAME,
-                      "Each bar is the longest wait in any run. One that did not end by itself may "
-                      "not be to scale.");
+    return draw_chart(
+        canvas, &diagram, WAITS_NAME,
+        SENTENCES("Each bar is the longest wait in any run.",
+                  IF(has_endless, "One that did not end by itself may not be to scale.")));
 }
 
 static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t position)
@@ -151,6 +155,7 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
         standard, (struct axis){.label = "value", .time = limit->time, .to = limit->number});
     text_add(&diagram.title, "%s", objective_name_text(first));
     double widest = limit->number;
+    bool has_endless = false;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         const struct objective_answer *answer = row_answer(row, first);
         if (answer && answer->value.known && isfinite(answer->value.number))
@@ -162,16 +167,19 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
             continue;
         struct value value = answer->value;
         if (limit->time && answer->state == OBJECTIVE_MISSED &&
-            (!value.known || !isfinite(value.number)))
+            (!value.known || !isfinite(value.number))) {
             value = (struct value){.known = true, .number = ENDLESS_BAR * widest};
+            has_endless = true;
+        }
         add_bar(&diagram, standard, row,
                 (struct bar){value, answer->value_text, lights[answer->state],
                              objective_state_name(answer->state)});
     }
     diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
-    return draw_chart(canvas, &diagram, str(OBJECTIVE_NAME, position + 1),
-                      "The vertical line is the objective's limit. A time that did not end by "
-                      "itself is not to scale.");
+    return draw_chart(
+        canvas, &diagram, str(OBJECTIVE_NAME, position + 1),
+        SENTENCES("The vertical line is the objective's limit.",
+                  IF(has_endless, "A time that did not end by itself is not to scale.")));
 }
 
 enum drawn draw_fault_charts(const struct standard *standard,
@@ -180,11 +188,19 @@ enum drawn draw_fault_charts(const struct standard *standard,
 {
     const struct canvas canvas = {standard, comparison, folder, page, error};
     enum drawn drawn = DRAWN;
+    const struct objective_answers *objectives = standard_faults_objectives(standard);
+    const struct subject subject = comparison ? fault_comparison_judgement(comparison).subject
+                                              : standard_faults_judgement(standard).subject;
+    const struct objective_answer *first = answer_of_subject(objectives, &subject);
+    bool has_waits = count_lanes(standard, standard->end) > 0;
+    bool waits_lead = subject.kind != SUBJECT_NONE && !first;
     doc_print(page, "<div class=\"figures\">\n");
-    for (uint32_t i = 0; drawn != DRAWN_FAILED && i < standard_faults_objectives(standard)->count;
-         i++)
-        drawn = draw_objective_chart(&canvas, i);
-    if (drawn != DRAWN_FAILED && count_lanes(standard, standard->end))
+    if (has_waits && waits_lead)
+        drawn = draw_wait_chart(&canvas);
+    for (uint32_t i = 0; drawn != DRAWN_FAILED && i < objectives->count; i++)
+        drawn = draw_objective_chart(
+            &canvas, ((first ? (uint32_t)(first - objectives->items) : 0) + i) % objectives->count);
+    if (drawn != DRAWN_FAILED && has_waits && !waits_lead)
         drawn = draw_wait_chart(&canvas);
     doc_print(page, "</div>\n");
     return drawn;

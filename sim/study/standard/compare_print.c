@@ -247,6 +247,9 @@ void fault_comparison_print_table(const struct fault_comparison *all, struct doc
     doc_print(doc, "\n");
     struct grid grid = fault_table(all->b, doc);
     struct strs only_b = {0};
+    grid.columns[1].title = "on its\nown";
+    if (doc->format == DOC_HTML)
+        grid.caption = "Each cluster on its own; the verdict above is about the change";
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
         if (!is_tested(fault->b))
             continue;
@@ -267,7 +270,7 @@ void fault_comparison_print_table(const struct fault_comparison *all, struct doc
     doc_grid(doc, &grid);
     fault_table_legend(all->b, doc);
     DOC_SAY(doc,
-            SENTENCES("The rows are B's; A's follow where they differ.",
+            SENTENCES("The rows judge B on its own, not the change; A's follow where they differ.",
                       IF(count_faults_with_result(all, "cost"),
                          "Slower rows pass, because B repairs another or differs only in size.")));
     DOC_SAY(doc, IF(only_b.count, "Tested only on B: %s", strs_join(only_b, ", ")));

@@ -107,7 +107,13 @@ bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc
     enum drawn drawn = DRAWN;
     if (suite->count == 1)
         add_tiles(suite->cases, page);
+    /* Many cases open with their table. A single one opens with what its verdict is about. */
+    const struct suite_case *only = suite->count == 1 ? suite->cases : NULL;
+    bool baseline_decided =
+        only && only->failure_count && only->failures->source == SUITE_OF_BASELINE;
     doc_print(page, "<div class=\"figures\">\n");
+    if (only && !baseline_decided)
+        drawn = suite_draw_timeline(suite, folder, page, error);
     for (size_t i = 0;
          i < (size_t)suite->count * KINDS && count < CHARTS_MAX && drawn != DRAWN_FAILED; i++) {
         const struct suite_charts *charts = suite->sorted[i / KINDS]->charts;
@@ -115,11 +121,11 @@ bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc
             continue;
         const struct diagram *diagram = &charts->diagrams[i % KINDS];
         const char *name = str(FILE_NAME, ++count);
-        drawn = diagram_draw(diagram, folder, name, error);
+        drawn = (enum drawn)max_u64(drawn, diagram_draw(diagram, folder, name, error));
         web_figure(page, &(struct web_figure){folder, name, text_of(&diagram->title),
                                               "The same seeds before and after the change."});
     }
-    if (suite->count == 1 && drawn != DRAWN_FAILED) /* many cases open with their table */
+    if (baseline_decided && drawn != DRAWN_FAILED)
         drawn = (enum drawn)max_u64(drawn, suite_draw_timeline(suite, folder, page, error));
     doc_print(page, "</div>\n");
     DOC_SAY(page, IF(drawn > DRAWN_NO_PNG, "The charts are missing: they need gnuplot."));

@@ -50,21 +50,30 @@ static void add_tiles(const struct tune *tune, struct doc *doc)
     doc_print(doc, "</div>\n");
 }
 
-/* Embeds the charts of failover time and of needless elections, already drawn in `folder`, in the
- * page. */
-static void add_charts(const char *folder, const char *prefix, struct doc *doc)
+/* These two embed a chart that was already drawn in `folder`. */
+
+static void add_failover_chart(const char *folder, const char *prefix, struct doc *doc)
 {
+    web_figure(doc, &(struct web_figure){folder, str("%s-failover", prefix),
+                                         "Failover time by election timeout",
+                                         "The failover time after a crash, for each timeout."});
+}
+
+static void add_needless_chart(const struct tune *tune, const char *folder, const char *prefix,
+                               struct doc *doc)
+{
+    bool has_bound = false, has_unknown = false;
+    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count;
+         one++) {
+        has_unknown |= one->needless.method == NEEDLESS_UNKNOWN;
+        has_bound |= one->needless.method != NEEDLESS_UNKNOWN && !needless_has_rate(&one->needless);
+    }
     web_figure(
-        doc,
-        &(struct web_figure){
-            folder, str("%s-failover", prefix), "Failover time by election timeout",
-            "Failover time grows with the timeout, but very short timeouts cause split votes."});
-    web_figure(doc,
-               &(struct web_figure){
-                   folder, str("%s-unplanned", prefix),
-                   "Needless elections per month against the failover time of each setting",
-                   "Each point is one timeout: a faster failover costs more needless elections. A "
-                   "ring is an upper bound. Settings whose rate is unknown are left out."});
+        doc, &(struct web_figure){
+                 folder, str("%s-unplanned", prefix),
+                 "Needless elections per month against the failover time of each setting",
+                 SENTENCES("Each point is one timeout.", IF(has_bound, "A ring is an upper bound."),
+                           IF(has_unknown, "Settings whose rate is unknown are left out."))});
 }
 
 _Static_assert((int)CANDIDATES_MAX <= (int)SIDES_MAX, "a chart has room for all candidates");
@@ -91,10 +100,16 @@ static bool add_recommendation(const struct tune_report *report, const char *fol
     notes_print(tune->scenario, NULL, doc);
     add_tiles(tune, doc);
     tune_warnings(tune, doc);
-    const struct charted_configurations judged = candidates_with_objectives(tune);
+    const struct subject subject = tune_judgement(tune).subject;
+    struct charted_configurations judged = candidates_with_objectives(tune);
+    judged.first = &subject;
     doc_print(doc, "<div class=\"figures\">\n");
+    if (subject.kind == SUBJECT_TIMEOUT)
+        add_needless_chart(tune, folder, prefix, doc);
     bool drawn = draw_objective_charts(&judged, folder, prefix, doc, error);
-    add_charts(folder, prefix, doc);
+    add_failover_chart(folder, prefix, doc);
+    if (subject.kind != SUBJECT_TIMEOUT)
+        add_needless_chart(tune, folder, prefix, doc);
     doc_print(doc, "</div>\n");
     if (!chosen_of(tune)->present)
         DOC_SECTION(doc, "How to set it", .anchor = "options");

@@ -56,8 +56,7 @@ static void fill_partitions_per_broker_chart(const struct study *study, struct d
 
 const struct chart chart_brokers = {
     .name = "brokers",
-    .caption = "The height of a bar is the number of partitions that the broker leads. A broker "
-               "that restarts leads no partitions until leadership is moved back to it.",
+    .caption = "The height of a bar is the number of partitions that the broker leads.",
     .place = PLACE_TIMES,
     .answers = ANSWERS_WHEN,
     .fill = fill_partitions_per_broker_chart,

@@ -91,9 +91,32 @@ static void add_limits(const struct study *study, const char *metric, enum colou
     }
 }
 
+/* `others` are the curves beside the main one. */
+static struct chart_words describe_curves(const struct latency *latency, const struct curve *others,
+                                          uint32_t count, const struct axis *x)
+{
+    struct strs captions = STRS("The steeper the curve, the more predictable the time.");
+    struct strs ranges = STRS(
+        str("%s (%s): %s", latency->title, latency->name, sample_range_text(&latency->samples, x)));
+    bool all_vertical = is_vertical_line(&latency->samples, x);
+    for (const struct curve *other = others; other < others + count; other++) {
+        if (!other->samples.count)
+            continue;
+        all_vertical &= is_vertical_line(&other->samples, x);
+        strs_add(&ranges, str("%s: %s", other->name, sample_range_text(&other->samples, x)));
+        strs_add(&captions, str("The curve \"%s\" shows %s.", other->name,
+                                other->metric ? "the longest wait in each run"
+                                              : "all outages with one cause"));
+    }
+    strs_add(&captions, IF(ranges.count > 1, "A mark has the colour of its curve."));
+    return (struct chart_words){strs_join(captions, " "),
+                                all_vertical ? str("%s.", strs_join(ranges, "; ")) : NULL};
+}
+
 /* Adds the percentile curve of `latency`, and related curves such as the client wait. */
-static void add_curves_and_fit_x_axis(const struct study *study, const struct latency *latency,
-                                      struct diagram *diagram)
+static struct chart_words add_curves_and_fit_x_axis(const struct study *study,
+                                                    const struct latency *latency,
+                                                    struct diagram *diagram)
 {
     static const enum colour colours[OTHERS] = {VERMILION, GREEN};
     const struct drawn_samples *samples = &latency->samples;
@@ -112,35 +135,37 @@ static void add_curves_and_fit_x_axis(const struct study *study, const struct la
                                other);
             add_limits(study, others[i].metric, colours[i], range, diagram);
         }
-        free(other->items);
     }
     diagram->x = time_axis(count ? "duration" : latency->axis.label, range[0],
                            samples->items[samples->count / 2], range[1]);
+    const struct chart_words words = describe_curves(latency, others, count, &diagram->x);
+    for (uint32_t i = 0; i < count; i++)
+        free(others[i].samples.items);
+    return words;
 }
 
-static void fill_latency_percentile_chart(const struct study *study, struct diagram *diagram)
+static struct chart_words fill_latency_percentile_chart(const struct study *study,
+                                                        struct diagram *diagram)
 {
     struct latency latency = chart_latency(study);
     const struct drawn_samples *samples = &latency.samples;
     if (!samples->count)
-        return;
+        return (struct chart_words){0};
     text_add(&diagram->title, "%s: percentiles", latency.title);
     chart_note(study, diagram);
     text_add(&diagram->note, ", n = %s", str_count(samples->all));
     if (samples->count < samples->all)
         text_add(&diagram->note, ", %s unfinished", str_count(samples->all - samples->count));
     diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
-    add_curves_and_fit_x_axis(study, &latency, diagram);
+    const struct chart_words words = add_curves_and_fit_x_axis(study, &latency, diagram);
     add_percentile_marks(study, &latency, diagram);
     free(samples->items);
+    return words;
 }
 
 const struct chart chart_distribution = {
     .name = "distribution",
-    .caption = "The steeper the curve, the more predictable the time. A mark has the colour of its "
-               "curve. A wait curve shows the longest wait in each run, and any other curve all "
-               "outages with one cause.",
     .place = PLACE_TIMES,
     .answers = ANSWERS_WHAT,
-    .fill = fill_latency_percentile_chart,
+    .fill_and_describe = fill_latency_percentile_chart,
 };

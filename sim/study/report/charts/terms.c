@@ -54,7 +54,8 @@ static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct dia
     return count;
 }
 
-static void fill_terms_over_time_chart(const struct study *study, struct diagram *diagram)
+static struct chart_words fill_terms_over_time_chart(const struct study *study,
+                                                     struct diagram *diagram)
 {
     bool epochs = study->sweep.results.epochs;
     diagram->x = (struct axis){.label = "simulated time", .time = true, .to = 1};
@@ -71,14 +72,17 @@ static void fill_terms_over_time_chart(const struct study *study, struct diagram
     chart_note(study, diagram);
     if (count && count < study->sweep.runs)
         text_add(&diagram->note, ": the first %u", count);
+    return (struct chart_words){
+        .caption = SENTENCES(
+            "Each step is an election. A flat line is a stable cluster and a staircase is churn.",
+            IF(count > 1, "Lines are darker where runs overlap."),
+            IF(study->worst->cluster->deed_count,
+               "The faults of the highlighted run are shaded."))};
 }
 
 const struct chart chart_terms = {
     .name = "terms",
-    .caption =
-        "Each step is an election. A flat line is a stable cluster and a staircase is churn. Lines "
-        "are darker where runs overlap. The faults of the highlighted run are shaded.",
     .place = PLACE_TERMS,
     .answers = ANSWERS_WHEN,
-    .fill = fill_terms_over_time_chart,
+    .fill_and_describe = fill_terms_over_time_chart,
 };

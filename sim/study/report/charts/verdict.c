@@ -1,15 +1,15 @@
-/* Charts the metric of the objective, check or harm that decided a bad verdict, with its limits. If
- * the runs have no samples of such a metric, a bar shows the figure that the verdict gives. */
+/* Charts the subject of a bad verdict, with its limits. If the runs have no samples of it, the file
+ * has a bar with the verdict's figure, and the page has no chart. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/statistics.h"
-#include "sim/observe/harms/churn.h"
-#include "sim/observe/harms/outages.h"
 #include "sim/show/objectives.h"
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/report/chart.h"
+
+#define MARGIN 1.06 /* of the x axis */
 
 struct charted {
     const char *title;                /* NULL: there is nothing to chart */
@@ -20,58 +20,44 @@ struct charted {
     const char *value_text; /* NULL: `value` is a number of runs */
 };
 
-/* The harm's own metric is Raft's, which says nothing about a partition or a client. */
-static const char *metric_of_harm(enum harm_id id, const struct harm_sign *sign)
-{
-    struct flow_id who;
-    if (is_partition_churn(id, sign) || (id == HARM_long_outage && sign->subject))
-        return harm_at(id)->partition_metric;
-    if (id == HARM_not_survived && find_flow_not_survived(sign, &who))
-        return who.kind == FLOW_PARTITION ? harm_at(id)->partition_metric : RESULTS_WAIT;
-    return harm_at(id)->metric;
-}
-
 /* A stored run does not say whose harm it had, but the worst one was run again. */
 static struct charted charted_for_harm(const struct study *study, enum harm_id id)
 {
-    const struct harm_runs *runs = &study->sweep.harms[id];
-    struct charted subject = {str_capital(harm_at(id)->title), harm_at(id)->metric,
-                              .value = value_of((double)runs->runs)};
-    uint32_t of_anyone =
-        HARM_BIT(not_survived) |
-        (study->sweep.results.topics ? HARM_BIT(term_churn) | HARM_BIT(long_outage) : 0);
-    if (!harms_have(of_anyone, id))
-        return subject;
-    const struct account *account = &study->worst->account;
-    subject.metric = metric_of_harm(id, &account->signs[id]);
-    if (!harms_have(account->harms, id)) /* another version stored it */
-        return (struct charted){subject.title, .value = subject.value};
-    if (starts_with(subject.metric, "partition."))
-        subject.title = str("%s: partitions", subject.title);
+    struct charted charted = {str_capital(harm_at(id)->title), harm_at(id)->metric,
+                              .value = value_of((double)study->sweep.harms[id].runs)};
+    if (id == HARM_data_lost && lost_writes_are_all_offline(study->sweep.lost))
+        charted.title = "Acknowledged data offline";
+    if (!harm_at(id)->partition_metric || (!study->sweep.results.topics && id != HARM_not_survived))
+        return charted;
+    if (!harms_have(study->worst->account.harms, id)) /* another version stored it */
+        return (struct charted){charted.title, .value = charted.value};
+    const struct subject worst = subject_of_harm(study->worst, id);
+    charted.metric = worst.measure;
+    if (strcmp(worst.measure, harm_at(id)->partition_metric) == 0)
+        charted.title = str("%s: partitions", charted.title);
     else if (id == HARM_term_churn)
-        subject.title = str("%s%s", subject.title, chart_raft_suffix(study));
-    return subject;
+        charted.title = str("%s%s", charted.title, chart_raft_suffix(study));
+    return charted;
 }
 
 static struct charted find_subject(const struct study *study)
 {
     const struct sweep *sweep = &study->sweep;
-    const struct sweep_grounds grounds = sweep_grounds(&study->sweep);
-    const struct objective_answer *objective = grounds.objective;
-    const struct expectation_result *check = grounds.check;
-    if (grounds.harm < HARM_COUNT)
-        return charted_for_harm(study, grounds.harm);
-    if (objective)
-        return (struct charted){str("Objective: %s", objective_name_text(objective)),
-                                .limits = objective->objective, objective, objective->value,
-                                objective->value_text};
-    if (check)
-        return (struct charted){str("Check: %s", check->expectation->text),
-                                .limits = check->expectation, .value = check->got, check->got_text};
+    const struct subject subject = sweep_judgement(&study->report).subject;
+    const struct sweep_grounds grounds = sweep_grounds(sweep);
+    if (subject.kind == SUBJECT_HARM)
+        return charted_for_harm(study, harms_first_in_table(subject.harms));
+    if (subject.kind == SUBJECT_OBJECTIVE)
+        return (struct charted){str("Objective: %s", objective_name_text(grounds.objective)),
+                                .limits = subject.check, grounds.objective, subject.value,
+                                grounds.objective->value_text};
     if (grounds.group)
         return (struct charted){str_capital(sweep_group_failure(sweep, grounds.group)),
-                                .limits = sweep_group_check(sweep, grounds.group),
+                                .limits = subject.check,
                                 .value = value_of((double)grounds.group->runs)};
+    if (subject.kind == SUBJECT_CHECK)
+        return (struct charted){str("Check: %s", subject.check->text), .limits = subject.check,
+                                .value = subject.value, grounds.check->got_text};
     return (struct charted){sweep->excused ? "Clients kept asking a faulty node" : NULL,
                             RESULTS_WAIT, .value = value_of((double)sweep->excused)};
 }
@@ -136,14 +122,33 @@ static bool find_metric(const struct charted *subject, struct metric_ref *ref,
                               : !limits->window && ref->metric->kind != METRIC_REQUEST;
 }
 
-static void add_curve(const struct study *study, const struct charted *subject,
-                      struct diagram *diagram)
+static struct chart_words describe_curve(const struct charted *subject,
+                                         const struct drawn_samples *samples,
+                                         const struct metric *metric, bool has_unended,
+                                         const struct axis *x)
+{
+    const char *name = subject->limits ? subject->limits->metric : metric->name;
+    const char *sentence =
+        str("In every %s, %s was %s%s.",
+            metric->kind == METRIC_RUN       ? "run"
+            : metric->kind == METRIC_REQUEST ? "request"
+                                             : "case",
+            name, sample_range_text(samples, x), IF(has_unended, ", or more if it had not ended"));
+    return (struct chart_words){
+        SENTENCES("The result that decided the verdict.",
+                  IF(has_unended, "A time that never ended is a lower bound.")),
+        is_vertical_line(samples, x) ? sentence : NULL};
+}
+
+static struct chart_words add_curve(const struct study *study, const struct charted *subject,
+                                    struct diagram *diagram)
 {
     struct metric_ref ref;
     const char *statistic = NULL;
     size_t unended = 0;
+    struct chart_words words = {.sentence = ""};
     if (!find_metric(subject, &ref, &statistic))
-        return;
+        return words;
     const struct metric *metric = ref.metric;
     struct drawn_samples samples = subject->objective ? objective_points(study, subject->objective)
                                                       : pooled_points(study, &ref, &unended);
@@ -168,8 +173,11 @@ static void add_curve(const struct study *study, const struct charted *subject,
         add_mark(diagram, &samples, str("%s%s", lower ? "min" : "max", IF(unended, " at least")),
                  lower ? 0 : 100);
         add_limits(subject, statistic, diagram);
+        diagram->x.to = diagram->x.to > 0 ? diagram->x.to * MARGIN : 1;
+        words = describe_curve(subject, &samples, metric, unended > 0, &diagram->x);
     }
     free(samples.items);
+    return words;
 }
 
 static void add_bar(const struct study *study, const struct charted *subject,
@@ -187,25 +195,25 @@ static void add_bar(const struct study *study, const struct charted *subject,
         words = sweep_runs_text(&study->sweep, (uint64_t)subject->value.number);
     }
     bar_add(diagram, diagram->y.to, subject->value, VERMILION, words);
+    diagram->x.to = diagram->x.to > 0 ? diagram->x.to * MARGIN : 1;
 }
 
-static void fill_verdict_chart(const struct study *study, struct diagram *diagram)
+static struct chart_words fill_verdict_chart(const struct study *study, struct diagram *diagram)
 {
     const struct charted subject = find_subject(study);
     if (!subject.title || (subject.objective && is_in_distribution_chart(study, subject.limits)))
-        return;
+        return (struct chart_words){0};
     text_add(&diagram->title, "%s", subject.title);
     chart_note(study, diagram);
-    add_curve(study, &subject, diagram);
+    const struct chart_words words = add_curve(study, &subject, diagram);
     if (!diagram->count)
         add_bar(study, &subject, diagram);
-    diagram->x.to = diagram->x.to > 0 ? diagram->x.to * 1.06 : 1;
+    return words;
 }
 
 const struct chart chart_verdict = {
     .name = "verdict",
-    .caption = "The result that decided the verdict. A time that never ended is a lower bound.",
     .place = PLACE_LEAD,
     .answers = ANSWERS_WHAT,
-    .fill = fill_verdict_chart,
+    .fill_and_describe = fill_verdict_chart,
 };
