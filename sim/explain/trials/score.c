@@ -336,16 +336,6 @@ static void score_waits_during_faults(const struct run *run, struct score *score
     free((void *)previous);
 }
 
-/* Once a disk is lost, no record counts as intact on a node that is down. */
-static uint64_t count_destroyed(const struct run *run)
-{
-    bool has_all_disks = true;
-    for (uint32_t id = 1; id <= run->cluster->node_count; id++)
-        has_all_disks &= !has_lost_disk(run->cluster, id);
-    bool keeps_rest = has_all_disks && !harms_have(run->account.harms, HARM_safety);
-    return (uint64_t)run_metric(run, keeps_rest ? "produce.lost" : "data.lost");
-}
-
 /* Measures a finished run's harms, outages and waits, so that runs can be compared. */
 struct score score_of(const struct run *run, const struct goal *goal)
 {
@@ -361,7 +351,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .client_wait_ns = metric_ns(run, "client.wait_ms"),
         .unwritable_ns = metric_ns(run, "partition.longest_outage_ms"),
         .lost = (uint64_t)run_metric(run, "data.lost"),
-        .destroyed = count_destroyed(run),
+        .destroyed = (uint64_t)(run_metric(run, "data.lost") - run_metric(run, "data.offline")),
         .isr_drops =
             (uint32_t)(run_metric(run, "broker.fenced") + run_metric(run, "partition.isr_shrinks")),
         .hides_outage = run->yardstick.hidden.count > 0,
