@@ -22,7 +22,7 @@ ROW = re.compile(r"(check|ci) +(\d+\.\d) (\S+)((?: +[a-z]+)*)")
 CHECK_BUDGET_S = 160
 # CI's 25 minutes on two cores are about 2,800 CPU seconds, because the cores are not always busy. make check, the other
 # builds and the other stages take about 1,400, and lint up to 250 more if a central header has changed.
-CI_BUDGET_S = 1100
+CI_BUDGET_S = 1150
 EXIT_STATUSES = (0, 1, 2, 3, 4, 5, 6, 70, 74, 130, 143)
 
 

@@ -306,8 +306,8 @@ static const struct {
     {"nothing helps",
      BRIEF,
      {OUTAGE},
-     "No setting ... the time without a leader ... These changes did not help: do A; do B. ... !trade-off ... !no "
-     "configurable",
+     "No setting ... the time without a leader ... These changes did not help: do A; do B. ... "
+     "!trade-off ... !no configurable",
      {FIX(a, SETTING, USELESS), FIX(b, SETTING, USELESS)}},
     {"a kind is named once",
      BRIEF,

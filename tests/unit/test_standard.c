@@ -451,7 +451,7 @@ static const struct {
     {"lost-disks", {.storage = "ephemeral"}, NULL, "data-lost",
      " were lost. Disks are ephemeral (--storage).", "\"data_lost\":true"},
     {"crash", {0}, SETTING_OBJECTIVE "client.wait_ms<=1ms", "client.wait_ms",
-     " missed client.wait_ms <= 1ms; the worst took ", "\"exit_status\":1"},
+     "; the objective is <= 1ms.", "\"exit_status\":1"},
     {"pause", {.nodes = 2}, SETTING_OBJECTIVE "client.wait_ms<=1ms", "long-outage",
      " It recovered only after the repair.", "\"exit_status\":1"},
     {"crash", {0}, SETTING_OBJECTIVE "client.wait_ms.p99<=9s", "client.wait_ms.p99",

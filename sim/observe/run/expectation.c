@@ -52,7 +52,6 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
     return ref.metric->unit == UNIT_COUNT;
 }
 
-/* Returns the metric's unit, or UNIT_COUNT if the statistic is "count". */
 enum unit unit_of_statistic(const struct metric *metric, const char *statistic)
 {
     return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;

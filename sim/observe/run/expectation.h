@@ -37,7 +37,7 @@ bool bound_holds(const struct bound *bound, struct value value);
  * it too. That is the case only if the value is too high and can only grow. */
 bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
                    struct value value);
-/* `statistic` may be NULL. */
+/* Returns the metric's unit, or UNIT_COUNT if the statistic is "count". It may be NULL. */
 enum unit unit_of_statistic(const struct metric *metric, const char *statistic);
 /* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,

@@ -24,7 +24,7 @@ struct variant {
     struct scenario scenario;
     struct change_verdict change; /* against A, after judge_compared_scenarios */
     struct objective_answers objectives;
-    struct missed_limit missed; /* its first missed objective, or else check of sweep.expect */
+    struct first_miss missed; /* its first missed objective, or else check of sweep.expect */
 };
 
 struct compare_report {

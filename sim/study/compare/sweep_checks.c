@@ -6,18 +6,18 @@
 #include "sim/study/batch/checks.h"
 #include "sim/study/sweep/sweep.h"
 
-static struct missed_limit describe_missed_limit(const char *kind, const struct expectation *check,
-                                                 const struct bound *bound, const char *value)
+static struct first_miss describe_missed_limit(const char *kind, const struct expectation *check,
+                                               const struct bound *bound, const char *value)
 {
-    struct missed_limit missed;
+    struct first_miss missed;
     snprintf(missed.name, sizeof missed.name, "the %s %s %s", kind, check->text, bound->text);
     snprintf(missed.value, sizeof missed.value, "%s", value);
     return missed;
 }
 
-struct missed_limit describe_first_failed_check(const struct sweep *sweep)
+struct first_miss describe_first_failed_check(const struct sweep *sweep)
 {
-    struct missed_limit missed = {.name = ""};
+    struct first_miss missed = {.name = ""};
     const struct expectations *checks = &sweep->scenario->sweep_expect;
     for (uint32_t i = sweep->finding_count; i-- > 0;) {
         const struct expectation_result *one = &sweep->findings[i];
@@ -29,10 +29,10 @@ struct missed_limit describe_first_failed_check(const struct sweep *sweep)
     return missed;
 }
 
-struct missed_limit describe_first_missed_objective(const struct objective_answers *answers)
+struct first_miss describe_first_missed_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *answer = objectives_find(answers, OBJECTIVE_MISSED);
     return answer ? describe_missed_limit("objective", answer->objective, answer->limit,
                                           objective_brief_text(answer))
-                  : (struct missed_limit){.name = ""};
+                  : (struct first_miss){.name = ""};
 }

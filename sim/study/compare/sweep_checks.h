@@ -6,15 +6,15 @@
 
 #include "sim/study/sides/runs.h"
 
-struct missed_limit {
+struct first_miss {
     char name[200]; /* such as "the check client.wait_ms.p99 <= 5s"; empty if none was missed */
     char value[200];
 };
 
 /* Returns the first check whose value is clearly worse than its limit; its name is empty if there
  * is none. */
-struct missed_limit describe_first_failed_check(const struct sweep *sweep);
+struct first_miss describe_first_failed_check(const struct sweep *sweep);
 /* Returns the first missed objective; its name is empty if there is none. */
-struct missed_limit describe_first_missed_objective(const struct objective_answers *answers);
+struct first_miss describe_first_missed_objective(const struct objective_answers *answers);
 
 #endif

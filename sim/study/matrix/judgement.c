@@ -68,7 +68,7 @@ static const char *describe_row_count(uint32_t rows, size_t all, enum judgement_
 /* Returns the judgement that `sweep` gives, except that sweep.expect ranks last. */
 static struct judgement judge_row(const struct matrix *matrix, uint32_t row)
 {
-    const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
+    const struct first_miss *missed = &matrix_row_variant(matrix, row)->missed;
     const struct sweep sweep = row_sweep_without_checks(matrix, row);
     const struct judgement own = sweep_judgement(&(struct sweep_report){.sweep = &sweep});
     const char *reason = own.reason;

@@ -62,7 +62,7 @@ static const char *row_label(const struct matrix *matrix, uint32_t row)
 static const char *row_details(const struct matrix *matrix, uint32_t row)
 {
     const struct sweep *sweep = row_sweep(matrix, row);
-    const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
+    const struct first_miss *missed = &matrix_row_variant(matrix, row)->missed;
     const struct expectation *check = matrix_failed_check(matrix, row).check;
     enum verdict verdict = sweep_worst_run(sweep);
     struct strs details = {0};

@@ -56,7 +56,7 @@ struct candidate {
     uint32_t ends;            /* the harms that only the runs under the present timers have */
     char loss[SENTENCE_SIZE]; /* why the judge calls it worse than them; "": it does not */
     struct objective_answers objectives;
-    struct missed_limit missed;
+    struct first_miss missed;
     /* The seeds on which these two were judged, and on which `raftsim test` judges them. */
     uint64_t checked_seeds, test_seeds;
     /* What the choice says of it. */
