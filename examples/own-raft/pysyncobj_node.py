@@ -151,8 +151,9 @@ class Node:
         kind = KINDS.get(message["type"], "other")
         index = {"vote": message.get("last_log_index", 1) - 1, "append": message.get("prevLogIdx", 1) - 1,
                  "append_reply": message.get("next_node_idx", 2) - 2}.get(kind, 0)
+        # The real journal blocks until an entry is written, so no entry or acknowledgement leaves before that.
         return {"to": to, "kind": kind, "term": message.get("term", self.get_private("raftCurrentTerm")), "index": max(index, 0),
-                "reject": not message.get("success", True), "after_append": kind == "append_reply",
+                "reject": not message.get("success", True), "after_append": kind in ("append", "append_reply"),
                 "entries": len(message.get("entries", [])), "body": base64.b64encode(pickle.dumps(message)).decode()}
 
 

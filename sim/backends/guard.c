@@ -33,6 +33,8 @@ enum { STACK_SIZE = 65536, WATCHDOG_TICKS_MAX = 30 };
 enum { FIRST_RUNS = 4 };
 
 enum { EXITED = -1, FORKED = -2 };
+enum { LAST_OUTPUT_SIZE = 400 };
+#define ASSERTION ": Assertion " /* in the C library's line for a failed assert() */
 
 static const int fatal_signals[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
 
@@ -40,6 +42,7 @@ static const int fatal_signals[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
  * its parent. */
 struct report {
     uint64_t call; /* id of the last call that began */
+    off_t written; /* bytes of standard error before the call `marked_call` */
     bool inside;   /* that call has not returned */
     bool finished; /* the child ran to completion */
     bool changed;  /* a call changed process state, such as a descriptor */
@@ -69,12 +72,14 @@ struct guard {
     struct report report;       /* the report of the last forked child */
     struct surroundings around; /* process-wide state before the run */
     uint64_t fatal_call;        /* id of the call that ended the forked child, or 0 */
+    uint64_t marked_call;       /* id of the call before which the child measures stderr, or 0 */
     struct process_resource *kept;
     struct node_numbers machines;
     struct sigaction before[countof(fatal_signals)];
     char words[80];
-    char last_output[400]; /* the last line that the forked child wrote to stderr, or "" */
-    bool repeated;         /* a `last_output` was already printed to stderr */
+    char last_output[LAST_OUTPUT_SIZE]; /* the forked child's last line of stderr, or "" */
+    bool explains_failure;              /* only the call that ended the child wrote such a line */
+    bool repeated;                      /* a `last_output` was already printed to stderr */
 };
 
 /* Returns the guard, which is stored just above the alternate signal stack, or NULL if this thread
@@ -227,11 +232,6 @@ struct node_numbers *guard_machines(struct guard *guard)
     return &guard->machines;
 }
 
-bool guard_call_gave_up(const struct guard *guard)
-{
-    return guard->why == SIGABRT || guard->why == EXITED;
-}
-
 /* Returns why the call into user code was aborted, such as "called exit()". The text is stored in
  * guard->words. */
 static const char *describe_failure(struct guard *guard)
@@ -315,20 +315,56 @@ static const char *describe_child_exit(struct guard *guard, int status)
     return words;
 }
 
+/* Reads the start of the next line that is not empty into `line`, and sets `at` to its offset.
+ * Changes neither at the end of the file, and returns false. */
+static bool read_line(FILE *file, char line[LAST_OUTPUT_SIZE], off_t *at)
+{
+    int c;
+    while ((c = getc(file)) == '\n')
+        ;
+    if (c == EOF)
+        return false;
+    size_t size = 0;
+    *at = ftello(file) - 1;
+    for (; c != EOF && c != '\n'; c = getc(file))
+        if (size < LAST_OUTPUT_SIZE - 1)
+            line[size++] = (char)c;
+    line[size] = '\0';
+    return true;
+}
+
+static bool differ_only_in_digits(const char *a, const char *b)
+{
+    for (;; a++, b++) {
+        a += strspn(a, "0123456789");
+        b += strspn(b, "0123456789");
+        if (*a != *b || !*a)
+            return *a == *b;
+    }
+}
+
+/* A line that a call wrote and then returned is ordinary logging, and no reason for a failure. */
+static bool was_written_before_last_call(const struct guard *guard, FILE *stderr_file)
+{
+    char line[LAST_OUTPUT_SIZE];
+    off_t at;
+    rewind(stderr_file);
+    while (read_line(stderr_file, line, &at) && at < guard->report.written)
+        if (differ_only_in_digits(line, guard->last_output))
+            return true;
+    return false;
+}
+
 /* Stores the last line that the forked child wrote to standard error. That line usually gives the
  * reason for the failure, such as "mine.c:12: Assertion `x' failed." The main process also prints
  * the line, but only the first time. */
 static void store_and_echo_last_line(struct guard *guard, FILE *stderr_file)
 {
-    char line[sizeof guard->last_output];
-    bool begins = true;
     rewind(stderr_file);
-    while (fgets(line, sizeof line, stderr_file)) {
-        size_t size = strcspn(line, "\n");
-        if (begins && size > 0)
-            snprintf(guard->last_output, sizeof line, "%.*s", (int)size, line);
-        begins = line[size] == '\n';
-    }
+    while (read_line(stderr_file, guard->last_output, &(off_t){0}))
+        ;
+    guard->explains_failure = guard->marked_call && guard->marked_call == guard->report.call &&
+                              !was_written_before_last_call(guard, stderr_file);
     if (guard->root != getpid() || guard->repeated || !guard->last_output[0])
         return;
     fprintf(stderr, "%s\n", guard->last_output); /* the failure message may truncate this line */
@@ -379,6 +415,22 @@ const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), 
                                &(struct attempt){guard, act, context});
 }
 
+/* Returns true if the last output is the message with which the call gave up. Measuring stderr at
+ * every call would double the time of a run, so the run is repeated to measure it at this one. */
+static bool is_last_output_a_message(struct guard *guard, void (*run)(void *context), void *context)
+{
+    if ((guard->why != SIGABRT && guard->why != EXITED) || !guard->last_output[0])
+        return false;
+    if (strstr(guard->last_output, ASSERTION))
+        return true;
+    const struct guard first = *guard;
+    guard->marked_call = first.fatal_call;
+    guard->fatal_call = 0;
+    bool is_message = run_in_forked_child(guard, run, context) && guard->explains_failure;
+    *guard = first;
+    return is_message;
+}
+
 void guard_try_run_in_fork(void (*run)(void *context), void *context)
 {
     struct guard *guard = current_guard();
@@ -400,6 +452,7 @@ void guard_try_run_in_fork(void (*run)(void *context), void *context)
     if (!ended)
         return;
     guard->fatal_call = guard->report.call;
+    guard->explains_failure = is_last_output_a_message(guard, run, context);
     *guard->any_ended = true;
 }
 
@@ -427,7 +480,7 @@ const char *guard_last_output(const struct guard *guard, uint64_t id)
     const char *line = id == guard->fatal_call ? guard->last_output : "";
     /* The C library prefixes a failed assertion with the program's name and the file's directory.
      * Strip both. */
-    const char *assertion = strstr(line, ": Assertion "), *begin = line;
+    const char *assertion = strstr(line, ASSERTION), *begin = line;
     for (const char *at = line; assertion && at < assertion; at++) {
         if (*at == ':' && at[1] >= '0' && at[1] <= '9')
             return begin;
@@ -435,6 +488,11 @@ const char *guard_last_output(const struct guard *guard, uint64_t id)
             begin = at + 1;
     }
     return line;
+}
+
+const char *guard_failure_message(const struct guard *guard, uint64_t id)
+{
+    return guard->explains_failure ? guard_last_output(guard, id) : "";
 }
 
 /* ---- a call ---- */
@@ -445,6 +503,8 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
         return guard->words;
     if (guard->in_child) {
         guard->shared->call = id;
+        if (id == guard->marked_call)
+            guard->shared->written = lseek(STDERR_FILENO, 0, SEEK_CUR);
         guard->shared->inside = true;
     }
     if (sigsetjmp(guard->return_point, 0) != 0) {

@@ -31,6 +31,9 @@ void guard_try_run_in_fork(void (*run)(void *context), void *context);
 /* If the guarded call with this `id` killed the trial run's process, returns the last line that the
  * process wrote to stderr. Otherwise returns "". */
 const char *guard_last_output(const struct guard *guard, uint64_t id);
+/* Returns that line if the call wrote it and then aborted or exited, and no earlier call wrote the
+ * same words. Otherwise returns "". */
+const char *guard_failure_message(const struct guard *guard, uint64_t id);
 /* Calls `act(context)` only in a forked child process. Returns NULL if the call returned, or else a
  * message that says how it failed. */
 const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context);
@@ -53,7 +56,5 @@ struct node_numbers *guard_machines(struct guard *guard);
 /* Use this instead of fork() in raftsim's own code. During a guarded call, a plain fork() would be
  * reported as a bug in the user's library. */
 pid_t guard_fork(void);
-/* After a call that did not return: true if it aborted or exited, rather than crashed or hung. */
-bool guard_call_gave_up(const struct guard *guard);
 
 #endif

@@ -272,6 +272,8 @@ static void host_send(void *sim, const struct raftsim_message *message)
     sent->bytes = message->size;
     sent->term = message->term;
     sent->index = message->index;
+    if (message->kind == RAFTSIM_VOTE || message->kind == RAFTSIM_PREVOTE)
+        sent->log_term = node->log.entries[node->log.last].term; /* to explain a refusal */
     sent->wait = message->after_append ? node->ticket + node->writes : node->save_ticket;
     if (message->size)
         memcpy(output->bodies + sent->body, message->body, message->size);
@@ -315,9 +317,12 @@ static void host_fail_at_library_request(void *sim, const char *why)
     struct library_node *node = sim;
     if (node->failed)
         return;
-    fail_node(node, "%s%s", gave_up, why);
-    mark_quoted_text(node->output, strlen(gave_up));
+    struct text shown = {0};
     snprintf(node->message, sizeof node->message, "%s", why);
+    text_escape_lines(&shown, node->message);
+    fail_node(node, "%s%s", gave_up, text_of(&shown));
+    mark_quoted_text(node->output, strlen(gave_up));
+    text_close(&shown);
 }
 
 const char *host_failure_message(const void *sim)
@@ -869,8 +874,7 @@ static void emit_refused_input(struct library_node *node)
 }
 
 /* Infers from the node's state why it refused a vote, because a library does not report the reason.
- * If no other reason fits, the candidate's log is assumed to be outdated. Returns RAFT_NOTE_KINDS
- * if the node granted the vote or has not decided yet. */
+ * Returns RAFT_NOTE_KINDS if no reason fits, or the node granted the vote or has not decided. */
 static enum raft_note_kind infer_vote_refusal_reason(const struct library_node *node,
                                                      const struct raft_message *request)
 {
@@ -890,13 +894,15 @@ static enum raft_note_kind infer_vote_refusal_reason(const struct library_node *
         return RAFT_NOTE_REFUSED_STALE;
     if (same_term && state->vote)
         return state->vote == request->from ? RAFT_NOTE_KINDS : RAFT_NOTE_REFUSED_VOTED;
-    /* Check for a shorter log before checking for a known leader. That leader's lease may have
+    /* Check for an older log before checking for a known leader. That leader's lease may have
      * expired, so the log is the more certain reason. */
-    if (rejected && request->index < node->log.last)
+    uint64_t last_term = node->log.entries[node->log.last].term;
+    if (rejected && (request->log_term != last_term ? request->log_term < last_term
+                                                    : request->index < node->log.last))
         return RAFT_NOTE_REFUSED_LOG;
     if (state->leader)
         return same_term ? RAFT_NOTE_REFUSED_LEADER : RAFT_NOTE_REFUSED_LEASE;
-    return rejected ? RAFT_NOTE_REFUSED_LOG : RAFT_NOTE_KINDS;
+    return RAFT_NOTE_KINDS;
 }
 
 static void emit_vote_refusal(struct library_node *node)
@@ -1098,8 +1104,7 @@ static void step_node(void *self, const struct raft_input *input, struct raft_ou
             fail_node(node, "%s", ended);
             node->instance = NULL;
             snprintf(node->message, sizeof node->message, "%s",
-                     guard_call_gave_up(node->guard) ? guard_last_output(node->guard, node->call)
-                                                     : "");
+                     guard_failure_message(node->guard, node->call));
         }
         check_reported_state(node);
         check_for_loop(node);

@@ -46,6 +46,13 @@ test_buggy "an assertion is a message" 3 "${three[@]}"
 flags=$(offered_flags | sed -E 's/buggy.c:[0-9]+/buggy.c:N/')
 test_buggy "  whose line number may be written as N" 0 "${three[@]}"
 
+flags=
+build_library buggy "$(in_every_step 'if (node->state.term > 1) node->host->fail(node->sim, "\\033[2J\\377\\nb");')"
+test_buggy "a message may contain control characters" 3 "${three[@]}"
+holds "  which never reach the terminal" lacks -P '\x1b'
+flags=$(offered_flags)
+test_buggy "  and its flag accepts it" 0 "${three[@]}"
+
 # ---- causes of one scenario ----
 
 flags=
@@ -56,6 +63,21 @@ holds "  which is no message, so each flag names a scenario" says_like "--accept
 flags=$(offered_flags | sed -E "s/--accept 'two:[^']*'//g")
 test_buggy "  and one scenario's flag does not cover the other" 3 "${three[@]}"
 tells "  which alone fails" '2 passed, 1 failed'
+
+flags=
+late='node->state.term > 1 \&\& node->now_ns > 1000000000'
+# Builds a library that can print, and runs some C code in every step. Arguments: the code.
+build_printing() { build_library buggy "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
+$(in_every_step "$1")"; }
+build_printing 'if (input->kind == RAFTSIM_TIME) fputs("timer\\n", stderr); else if ('"$late"') abort();'
+test_buggy "a library aborts after the output of an earlier call" 3 "${three[@]}"
+holds "  which is no message" says_like "--accept 'one:crash=crashed "
+build_printing 'fprintf(stderr, "step at %llu\\n", (unsigned long long)node->now_ns); if ('"$late"') abort();'
+test_buggy "a library aborts after a line that it logs in every call" 3 "${three[@]}"
+holds "  which is no message either" says_like "--accept 'one:crash=crashed "
+build_printing 'fputs("step\\n", stderr); if ('"$late"') { fputs("disk 7 is full\\n", stderr); exit(1); }'
+test_buggy "a library logs, and then exits with a new line" 3 "${three[@]}"
+tells "  which is its message" "--accept 'message=disk N is full'"
 
 flags=
 build_library buggy 's/return agree > voters \/ 2 /&+ (values == node->granted) /'
@@ -77,6 +99,17 @@ test_buggy "an accepted check does not hide another" 1 "$folder/checks.json"
 holds "  which is the reason" judged FAIL availability
 flags+=' --accept checks:availability'
 test_buggy "a missed check ends no run, so a test may pass with it" 0 "$folder/checks.json"
+mkdir "$folder/twin"
+plan named "{\"name\": \"calm:2\", $calm, \"expect\": {\"leaders.count\": \"== 0\"}}"
+cp "$folder/named.json" "$folder/twin"
+flags='--accept calm:2:leaders.count'
+test_buggy "a scenario's name may contain a colon" 0 "$folder/calm.json" "$folder/named.json"
+test_buggy "  and its flag may stay when it is skipped" 0 "$folder/calm.json" "$folder/named.json" --skip named
+holds "  without being called needless" lacks 'did not occur'
+flags=
+test_buggy "two scenarios of one name fail" 1 "$folder/named.json" "$folder/twin/named.json"
+flags=$(offered_flags)
+test_buggy "  and their printed flags accept that" 0 "$folder/named.json" "$folder/twin/named.json"
 refused "a lack of a leader needs a scenario" 'SCENARIO:CAUSE' test "$folder/checks.json" --accept no-leader
 refused "an unknown scenario is refused" 'did you mean "checks"' test "$folder/checks.json" --accept cheks:no-leader
 refused "so is an unknown check" 'did you mean "availability"' test "$folder/checks.json" --accept checks:availabilty
@@ -94,12 +127,35 @@ flags=
 test_buggy "two different runs hide no other failure" 5 "$folder/checks.json" "$folder/calm.json" --runs 4 --jobs 1
 tells "  which has its own block" 'the check leaders.count failed'
 
+# Only runs with a second leader vary, and all of those end with the same message.
+build_library buggy "$(in_every_step 'static int calls; if (node->state.term > 1 \&\& leads \&\& input->kind == RAFTSIM_TIME \&\& ++calls % 101 < 50) propose(node, (struct entry){.kind = RAFTSIM_EMPTY}); if (node->last > 30) node->host->fail(node->sim, "known");')"
+plan varies '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, '"$crash}"
+flags='--accept message=known'
+test_buggy "an accepted crash does not excuse runs that differ before it" 5 "$folder/calm.json" "$folder/varies.json" --jobs 1
+holds "  and is not called needless" lacks 'did not occur'
+flags=
+
 # ---- a program's message ----
 
 sed -E 's/^( +)(.*json\.loads.*)/\1\2\n\1assert question.get("term", 0) < 2 or question["now"] < 10**9/' $example/minimal.py >"$folder/node.py"
 chmod +x "$folder/node.py"
 expect "a program fails with an exception" 3 "$program" test "$folder/calm.json" "$folder/two.json" --backend "$folder/node.py"
 holds "  which is its message, with its place" says_like "--accept 'message=AssertionError \(node.py, line [0-9]+"
+
+# Tests a program that runs some Python code late in a run. Arguments: claim, the code.
+test_program()
+{
+    sed -E 's/^( +)(.*json\.loads.*)/\1\2\n\1if question.get("term", 0) > 1 and question["now"] > 10**9: '"$2/" $example/minimal.py >"$folder/node.py"
+    expect "$1" 3 "$program" test "$folder/two.json" --backend "$folder/node.py"
+}
+trace='  File "lib.py", line 3, in f\\nKeyError: handled'
+test_program "a program logs an exception, and then answers wrongly" "print('$trace', file=sys.stderr, flush=True); print('x', flush=True)"
+holds "  which is no message" says_like "--accept 'two:crash="
+test_program "a program logs an exception and another line, and then exits" "sys.exit('$trace\\\\nstill running')"
+holds "  which is none either" says_like "--accept 'two:crash="
+test_program "a program fails with a Go panic" \
+    'sys.exit("panic: nil map\\nmain.f()\\n\\truntime\/map.go:9 +0x1\\n\\t\/src\/log.go:12 +0x1d")'
+tells "  whose place tells it from other panics" "--accept 'message=panic: nil map (log.go:12)'"
 
 # ---- the scenarios for transfers and snapshots ----
 

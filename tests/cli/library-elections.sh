@@ -29,6 +29,16 @@ holds "  for each node" json_has '[.end_state[].what] == ["", "n1", "n2", "n3"] 
 explain_bug "a voter that demands a longer log" pair 's/vote->index >= node->last/vote->index > node->last/'
 tells "  refuses without grounds" 'n2 refused, although its log was equal and it had not voted in term'
 holds "  and no reason is made up" lacks 'log was behind'
+plan stubborn '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}}'
+build_library buggy 's/int grant = vote->term == node->state.term/& \&\& vote->term > 2/'
+expect "a library that refuses votes for a while is explained" 0 "$program" explain "$folder/stubborn.json" -v --runs 1 \
+    --backend "$folder/libbuggy.so"
+tells "  with what its voters did" 'rejected the request' 'the candidate got too few votes'
+holds "  and without an invented reason" lacks -E 'was behind|newer log|answered in time'
+plan stale '{"duration": "2s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}, "overrides": {"n1": {"start": {"term": 2, "log": [1, 1, 1]}},
+    "n2": {"start": {"term": 2, "log": [2]}}, "n3": {"start": "never"}}}, "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"}]}'
+expect "a longer log of an older term is refused" 0 "$program" explain "$folder/stale.json" -v --runs 1 --backend "$folder/libbuggy.so"
+tells "  as behind" "log was behind"
 explain_bug "a vote that outlives its term" failover 's/term == node->state.term \? node->state.vote : 0/node->state.vote/'
 holds "  is dated" says_like 'it still held its vote for [a-z0-9]+ from term [0-9]+'
 explain_bug "a candidate that wants every vote" pair 's/return agree > voters \/ 2 /&+ (values == node->granted) /'

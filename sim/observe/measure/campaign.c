@@ -169,6 +169,17 @@ static bool can_still_win(const struct campaign *campaign, const struct refusals
     return members_quorum(members, &possible);
 }
 
+/* Returns the reason for a campaign that no known refusal explains. A library may refuse for a
+ * reason that raftsim cannot see, and such a voter was not unreachable. */
+static enum failure unexplained_failure(const struct refusals *refusals)
+{
+    struct raft_set unexplained = refusals->by[FAILURE_NONE];
+    for (size_t i = 0; i < FAILURE_COUNT; i++)
+        if (i != FAILURE_NONE)
+            set_remove_all(&unexplained, &refusals->by[i]);
+    return raft_set_count(&unexplained) ? FAILURE_NONE : FAILURE_UNREACHABLE;
+}
+
 /* Once refusals and lost messages have ruled out a quorum, they are the reason. A later event, such
  * as a crash or a newer term, only ends a campaign that has already failed. */
 static enum failure failure_of(const struct campaigns *campaigns,
@@ -186,7 +197,7 @@ static enum failure failure_of(const struct campaigns *campaigns,
     if (caller->refused && !can_still_win(campaign, refusals, members)) {
         if (another_won && refusal == FAILURE_SPLIT)
             return FAILURE_ANOTHER;
-        return refusal == FAILURE_NONE ? FAILURE_UNREACHABLE : refusal;
+        return refusal == FAILURE_NONE ? unexplained_failure(refusals) : refusal;
     }
     if (!node->running || caller->paused)
         return FAILURE_STOPPED;
@@ -196,7 +207,8 @@ static enum failure failure_of(const struct campaigns *campaigns,
         return refusal;
     bool overtaken = node->view->term > campaign->term ||
                      (campaign->prevote && node->view->term == campaign->term);
-    return overtaken && node->view->role == RAFT_FOLLOWER ? FAILURE_OVERTAKEN : FAILURE_UNREACHABLE;
+    return overtaken && node->view->role == RAFT_FOLLOWER ? FAILURE_OVERTAKEN
+                                                          : unexplained_failure(refusals);
 }
 
 /* ---- beginning and end ---- */
@@ -339,8 +351,9 @@ static struct refusals *refusals_of(const struct campaigns *campaigns, uint32_t 
     return &campaigns->refusals[node];
 }
 
-/* Tracks which voters' messages were lost. A connection can lose a message of an earlier campaign
- * much later, so only message numbers from this campaign's first request on count. */
+/* Tracks which voters' messages were lost, and under FAILURE_NONE all rejections by a library. A
+ * connection can lose a message of an earlier campaign much later, so only message numbers from
+ * this campaign's first request on count. */
 static void count_sent_or_lost(const struct campaigns *campaigns, const struct record *record)
 {
     bool request = record->message == RAFT_MSG_VOTE || record->message == RAFT_MSG_PREVOTE;
@@ -357,6 +370,9 @@ static void count_sent_or_lost(const struct campaigns *campaigns, const struct r
         caller->first_request = min_u64(caller->first_request, record->value);
         if (caller->refused) /* KRaft repeats a request that failed */
             raft_set_remove(&campaigns->refusals[candidate].by[FAILURE_UNREACHABLE], voter);
+    } else if (record->kind == RECORD_SENT && record->reject &&
+               campaigns->cluster->nodes[voter]->backend.build) {
+        raft_set_add(&refusals_of(campaigns, candidate)->by[FAILURE_NONE], voter);
     }
 }
 

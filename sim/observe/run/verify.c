@@ -103,6 +103,15 @@ const char *emitted_difference(struct emitted *first, struct emitted *second)
     return find_difference(first, second, &(uint64_t){0});
 }
 
+bool emitted_differ_before(const struct emitted *first, const struct emitted *second,
+                           uint64_t until_ns)
+{
+    for (size_t at = 0; at < first->count && at < second->count; at++)
+        if (!same(&first->items[at], &second->items[at]))
+            return min_u64(first->items[at].at_ns, second->items[at].at_ns) < until_ns;
+    return false;
+}
+
 static const struct judge *user_failure(const struct run *run)
 {
     return stream_find_violation(run->cluster->stream, LIBRARY_FAILED);

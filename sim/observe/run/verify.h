@@ -15,5 +15,8 @@ struct emitted {
 struct run_options emitted_watch(struct emitted *emitted, const struct run_options *options);
 /* Describes the first record that differs. Returns NULL if none does. */
 const char *emitted_difference(struct emitted *first, struct emitted *second);
+/* Returns true if the records differ before that time. */
+bool emitted_differ_before(const struct emitted *first, const struct emitted *second,
+                           uint64_t until_ns);
 
 #endif

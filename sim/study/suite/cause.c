@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/backends/host.h"
+#include "sim/backends/link.h"
 #include "sim/base/paths.h"
 #include "sim/base/suggest.h"
 #include "sim/observe/run/expectation.h"
@@ -40,25 +41,48 @@ static void add_no_leader(struct run_causes *causes, enum suite_kind kind,
     add(causes, (struct run_cause){FAILED_NO_LEADER, NO_LEADER, kind, .check = check});
 }
 
-/* Returns the message in a program's last lines of standard error, or "" if they have none of a
- * known form. A Python exception gets its place, because a bare AssertionError says nothing. */
-static const char *message_of_program(const char *output)
+/* Returns the exception with which the output ends, or "". It gets its place, because a bare
+ * AssertionError says nothing. The program has survived a traceback that other output follows. */
+static const char *python_exception(const char *output)
 {
     const char *place = "", *message = "";
     for (const char *at = output; *at; at += strcspn(at, "\n") + 1) {
         const char *line = str("%.*s", (int)strcspn(at, "\n"), at);
-        if (starts_with(line, "panic: ") || starts_with(line, "fatal error: "))
-            return line;
-        if (starts_with(line, "thread '") && at[strlen(line) + 1]) /* Rust */
-            return str("%s %.*s", line, (int)strcspn(at + strlen(line) + 1, "\n"),
-                       at + strlen(line) + 1);
         if (starts_with(line, "  File \"")) {
             place = strrchr(line, '/') ? strrchr(line, '/') + 1 : line + strlen("  File \"");
             place = str("%.*s%s", (int)strcspn(place, "\""), place, place + strcspn(place, ","));
         }
         message = IF(*place && *line != ' ', "%s (%s)", line, place);
+        place = *message ? "" : place;
     }
     return message;
+}
+
+/* Returns the first place in a Go stack trace that is outside the runtime, or "". */
+static const char *go_place(const char *trace)
+{
+    for (const char *at = trace; *at; at += strcspn(at, "\n") + 1) {
+        const char *path = *at == ' ' ? str("%.*s", (int)strcspn(at + 1, " \n"), at + 1) : "";
+        if (strstr(path, ".go:") && !strstr(path, "runtime/"))
+            return path_basename(path);
+    }
+    return "";
+}
+
+/* Returns the message in the last lines of standard error of a program that has exited, or "" if
+ * they have none of a known form. Any of several panics may be the fatal one, so all count. */
+static const char *message_of_program(const char *output)
+{
+    struct strs messages = {0};
+    for (const char *at = output; *at; at += strcspn(at, "\n") + 1) {
+        const char *line = str("%.*s", (int)strcspn(at, "\n"), at), *rest = at + strlen(line) + 1;
+        if (starts_with(line, "panic: ") || starts_with(line, "fatal error: "))
+            strs_add(&messages, str("%s%s", line, IF(*go_place(rest), " (%s)", go_place(rest))));
+        else if (starts_with(line, "thread '") && *rest) /* Rust */
+            strs_add(&messages, str("%s %.*s", line, (int)strcspn(rest, "\n"), rest));
+    }
+    strs_add(&messages, python_exception(output));
+    return strs_join(messages, "; ");
 }
 
 static const char *own_message(const struct run *run, const struct judge *judge)
@@ -67,7 +91,9 @@ static const char *own_message(const struct run *run, const struct judge *judge)
     const char *message = node->backend.build ? host_failure_message(node->raft) : NULL;
     if (!message) /* an elector failed */
         message = str("%.*s", judge->own_to - judge->own_from, judge->detail + judge->own_from);
-    return *message ? message : message_of_program(run->last_output.text);
+    if (*message || !strstr(judge->detail, LINK_PROGRAM_ENDED))
+        return message;
+    return message_of_program(run->last_output.text);
 }
 
 /* Returns raftsim's description of the failure, without the node's name and the quoted output. */
@@ -337,12 +363,14 @@ static bool check_cause_of_case(const struct suite_case *one, const char *cause,
                   str_escaped(suite_name(one)), str_escaped(cause), suggest_hint(&suggestion).text);
 }
 
-/* A scenario that was skipped has only its file's name. */
+/* A scenario that could not be read has only its file's name. */
 static const char *name_in_argument(const struct suite_case *one)
 {
     const char *file = path_basename(one->scenario.file);
     size_t size = strlen(file) - (ends_with(file, ".json") ? strlen(".json") : 0);
-    return str_escaped(one->refusal ? str("%.*s", (int)size, file) : suite_name(one));
+    if (!one->refusal)
+        return str_escaped(suite_name(one));
+    return str_escaped(one->scenario.name ? one->scenario.name : str("%.*s", (int)size, file));
 }
 
 /* Sets *is_tested unless the argument names a scenario that does not run. */
@@ -354,12 +382,19 @@ static bool check_argument(const struct suite *suite, const char *argument, bool
     if (invariant_find(argument) ||
         (starts_with(argument, MESSAGE_PREFIX) && argument[strlen(MESSAGE_PREFIX)]))
         return true;
+    const struct suite_case *named = NULL;
+    size_t longest = 0; /* a name may contain a colon; of equals, one that runs is meant */
     for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++) {
         const char *prefix = str("%s:", name_in_argument(one));
-        *is_tested = !one->refusal;
-        if (starts_with(argument, prefix))
-            return check_cause_of_case(one, argument + strlen(prefix), error);
+        if (starts_with(argument, prefix) && strlen(prefix) >= longest + (one->refusal != NULL)) {
+            named = one;
+            longest = strlen(prefix);
+        }
         suggest_try(&suggestion, name_in_argument(one));
+    }
+    if (named) {
+        *is_tested = !named->refusal;
+        return check_cause_of_case(named, argument + longest, error);
     }
     if (strchr(argument, ':'))
         return refuse(error, "--accept: this test has no scenario '%.60s'%s",

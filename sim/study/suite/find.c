@@ -43,8 +43,11 @@ static void set_aside(struct suite_case *one, const char *path, enum suite_kind 
     one->refusal = copy_text(why);
     one->kind = kind;
     one->over = true;
+    bool has_name = one->scenario.name && strcmp(path, SUITE_SWARM) != 0;
+    char *name = has_name ? copy_text(one->scenario.name) : NULL;
     scenario_close(&one->scenario);
     one->scenario.file = copy_text(path);
+    one->scenario.name = name; /* --accept may still name it */
 }
 
 static void add_swarm(struct suite *suite, bool may_skip)

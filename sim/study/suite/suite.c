@@ -469,14 +469,20 @@ static void qualify_name(const struct suite *suite, struct suite_case *one)
             one->qualified = copy_text(str("%s (%s)", name, one->scenario.file));
 }
 
+void suite_qualify_names(struct suite *suite)
+{
+    for (uint32_t i = 0; i < suite->count; i++)
+        qualify_name(suite, &suite->cases[i]);
+}
+
 /* Numbers the jobs. The cases no longer move, so that others may point to their scenarios. */
 static void prepare(struct suite *suite)
 {
     drop_strict(suite);
+    suite_qualify_names(suite);
     suite->cut_short_by = SUITE_PASSED;
     for (uint32_t i = 0; i < suite->count; i++) {
         struct suite_case *one = &suite->cases[i];
-        qualify_name(suite, one);
         one->first_job = suite->jobs;
         if (one->refusal)
             continue;

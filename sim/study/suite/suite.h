@@ -27,6 +27,8 @@ bool suite_add_default(struct suite *suite, struct error *error);
 /* Skips the added scenarios that are not selected by their own name or their file's. Fails if a
  * pattern matches none. */
 bool suite_select(struct suite *suite, const struct selection *selection, struct error *error);
+/* Adds the file to each name that several scenarios share. suite_run does this too. */
+void suite_qualify_names(struct suite *suite);
 /* Runs everything. Cases that were not over when it was interrupted are SUITE_NOT_RUN. */
 void suite_run(struct suite *suite, const struct suite_plan *plan);
 void suite_close(struct suite *suite);

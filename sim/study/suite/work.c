@@ -313,6 +313,19 @@ static bool repeat(struct worker_state *state, const struct run_options *options
     return false;
 }
 
+/* Code that has crashed may crash at another point when it runs again, so `repeat` lets two such
+ * runs differ. An accepted crash must not hide that they differ before the first of them ended. */
+static void compare_until_crash(struct worker_state *state, uint64_t first_end_ns)
+{
+    struct run *run = state->run;
+    if (!emitted_differ_before(&state->first, &state->second,
+                               min_u64(first_end_ns, run->simulated_ns)))
+        return;
+    run->verdict = VERDICT_NONDETERMINISTIC;
+    run->only_unjudged = false;
+    sentence_copy(run->why, emitted_difference(&state->first, &state->second));
+}
+
 /* The own seed runs twice, side by side. Another seed runs again if it is the best example of a
  * failure so far, for the records that show why. So does a run with an accepted cause, which might
  * otherwise hide that it does not repeat. If only a seed's liveness could not be judged, the sweep
@@ -340,9 +353,12 @@ static struct run_outcome run_seed(const struct suite *suite, struct worker_stat
     struct worded *best = failed && !own ? find_worded(state, one, &outcome.finding) : NULL;
     bool is_best = best && (seed < best->seed || outcome.finding.length_ns < best->length_ns);
     if (is_best || (!failed && outcome.acceptance_count)) {
+        uint64_t first_end_ns = run->simulated_ns;
         bool repeats = repeat(state, &observed);
         if (repeats)
             baseline_excuse_run(one->baseline, run, seed);
+        if (repeats && !failed && scenario_runs_user_code(scenario))
+            compare_until_crash(state, first_end_ns);
         if (failed && !repeats) {
             *unrepeated = outcome.finding;
             describe_unrepeated(suite, one, seed, unrepeated);
@@ -351,6 +367,10 @@ static struct run_outcome run_seed(const struct suite *suite, struct worker_stat
         if (failed && repeats) {
             best->seed = min_u64(best->seed, seed);
             best->length_ns = min_u64(best->length_ns, outcome.finding.length_ns);
+        } else if (run->verdict == VERDICT_NONDETERMINISTIC) {
+            outcome.finding = second.finding; /* the first run's accepted causes did occur */
+            outcome.cause = second.cause;
+            outcome.cut_short_by = SUITE_PASSED;
         } else {
             outcome = second;
         }
