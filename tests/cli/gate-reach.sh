@@ -40,9 +40,9 @@ write_variant_with_baseline objective '.objectives.failover_ms = "<= 1722ms"'
 write_variant_with_baseline checked '.expect["failover.total_ms"] = "<= 1700ms"'
 expect "an objective that added seeds miss fails baseline check" 1 "$program" baseline check \
     "$folder/objective.json" "${close[@]}"
-tells "  which says that it added seeds" "the objective is <=" "Added "
+tells "  which says that it added seeds" "runs missed failover_ms <=" "Added "
 expect "  and it fails test" 1 "$program" test "$folder/objective.json" "${close[@]}"
-tells "  which says so too" "FAIL objective" "; the objective is" "Added "
+tells "  which says so too" "FAIL objective" "runs missed failover_ms <=" "Added "
 expect "a check that added seeds fail is reported" 1 "$program" test "$folder/checked.json" "${close[@]}"
 tells "  by its name" "expectation missed" "failover.total_ms"
 

@@ -154,7 +154,7 @@ plan power "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"
     \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
 check_compare_exit_status "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --both expected_harms=data-lost \
     --metric term.last --summary "$folder/comment.md"
-holds "  whatever the metric, and comes first" judged FAIL "lost acknowledged data (expected)"
+holds "  whatever the metric, and comes first" judged FAIL "lost acknowledged data (in total" "destroyed) (expected)"
 holds "  also in the summary" grep -q "^\*\*FAIL\*\* [a-z0-9 ]* runs* lost acknowledged data" "$folder/comment.md"
 tells "  with the expectation that B misses" "all 20 runs failed a check (produce.lost == 0), compared with none under A"
 holds "  within 80 columns" fits

@@ -30,7 +30,7 @@ expect "without --strict, compare only reports the miss" 0 "$program" compare "$
 holds "a chart has the limit" grep -q '>limit<' "$folder/pair/slow-compared-objective-1.svg"
 holds "the verdict names the miss" judged BETTER "the objective is <= 4s"
 holds "the page has the objective" grep -q 'class="verdict.*client.wait.*ms.p50' "$folder/pair/index.html"
-holds "and so has the summary" grep -q '^| client.wait.*ms.p50.*missed' "$folder/summary.md"
+holds "and so has the summary" grep -q 'A missed.* client.wait.*ms.p50' "$folder/summary.md"
 expect_with_json "a gate passes if only A misses" 0 compare "$slow" --strict --set $ticks=10
 expect_with_json "an undecided objective leaves a gate undecided" 6 compare "$slow" --strict --set $ticks=10 \
     --objective 'client.wait_ms.p99<=9s'

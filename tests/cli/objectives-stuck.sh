@@ -20,7 +20,7 @@ expect "run misses the objective" 1 "$program" run hung.json
 tells "  by the time for which the leader was stuck" "FAIL failover_ms was 25 s"
 tells "  which the results show" "partitions (stuck): 25 s"
 expect "sweep agrees" 1 sweep hung --store hung.db
-tells "  on that time" "FAIL failover_ms was 25 s"
+tells "  on that time" "missed failover_ms <= 20s; the worst took 25 s"
 tells "  and shows it too" "partitions (stuck): p50 25 s"
 expect "test agrees" 1 "$program" test hung.json --runs 2
 expect "compare agrees" 1 "$program" compare hung.json --set network.loss=0.001 --runs 2 --strict
@@ -45,10 +45,10 @@ for metric in failover.total_ms 'partition[crash].total_ms' failover_ms@early; d
 done
 write_variant crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
 expect "a crash does not hide the time before it" 1 sweep crash
-holds "  which adds to the failover" says_like "FAIL failover_ms was 2[0-9]"
+holds "  which adds to the failover" says_like "the worst took 2[0-9]"
 write_variant forever '.timeline = [{"at": "11s", "do": "stop", "node": "b3", "for": "2s"}, (.timeline[0] | .at = "20s" | del(.for))]'
 expect "an earlier failover does not hide a leader that stays stuck" 1 sweep forever
-tells "  which never ends" "FAIL failover_ms: never ended"
+tells "  which never ends" "missed failover_ms <= 20s; the worst never ended"
 
 # ---- what passes ----
 

@@ -23,6 +23,13 @@ opens_with() # chart, then words that it has
     [ "$(charts | sed -n 1p)" = "$chart" ]
 }
 
+states_one_value() # the page's sentence, then words of the chart that is only saved
+{
+    local words
+    for words in "${@:2}"; do grep -qF -- "$words" "$folder/page/verdict.gp" || return 1; done
+    grep -qF -- "$1" "$folder/page/index.html" && ! charts | grep -qx verdict
+}
+
 page report "$folder/raft.json" --runs 3 --objective 'failover_ms<=9s'
 holds "a passing report draws its limit on the distribution" opens_with distribution '9s: met'
 holds "  and shows those times once" test "$(charts | grep -cE 'verdict|distribution|histogram|objectives')" = 1
@@ -31,20 +38,20 @@ holds "  and dashes the curve that lies on top" grep -q 'with lines .* dt (' "$f
 page report "$folder/raft.json" --runs 3 --objective 'failover_ms<=9s' --objective 'client.wait_ms<=100ms'
 holds "a missed objective opens the report" opens_with verdict 'client.wait_ms per run' '100ms: missed'
 page report "$folder/raft.json" --runs 3 --set 'expect={"terms.begun": "<= 1"}'
-holds "so does a failed check" opens_with verdict 'terms.begun per run' 'limit <= 1' 'p50 2'
+holds "a failed check with one value is a sentence" states_one_value 'terms.begun was 2' 'terms.begun per run' 'limit <= 1' 'p50 2'
 page report "$folder/raft.json" --runs 3 --set 'sweep.expect={"failover.total_ms.count": "<= 1"}'
-holds "a limit on a count is not drawn among times" opens_with verdict boxxyerror 'limit <= 1'
+holds "a limit on a count is not drawn among times" states_one_value 'failover.total_ms.count' boxxyerror 'limit <= 1'
 page report "$folder/raft.json" --runs 2 --set cluster.nodes=2 --set 'expect={"failover.total_ms": "<= 1s"}'
-holds "the length of an unfinished failover is marked as a lower bound" opens_with verdict 'max at least'
+holds "the length of an unfinished failover is marked as a lower bound" states_one_value 'or more if it had not ended' 'max at least'
 page report "$folder/kafka.json" --runs 2
 holds "lost records open the report" opens_with verdict 'data.lost per run'
 holds "  whose chart of epochs names the controller" grep -q 'over time: controller' "$folder/page/terms.gp"
 page report "$folder/kafka.json" --runs 2 --set cluster.raft.preset=chronik --set elector.rules=chronik-2.2.3 \
     --set 'timeline=[]' --set 'clients=[]' --set duration=90s
-holds "churn of partitions is not drawn as Raft's" opens_with verdict 'partition.elections per run'
+holds "churn of partitions is not drawn as Raft's" states_one_value 'partition.elections was' 'partition.elections per run'
 page report "$folder/kafka.json" --runs 2 --set 'clients[0].produce.acks=all' --set duration=60s --set 'topics[0].unclean_leader_election=true' \
     --set cluster.raft.pre_vote=false --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:orders/0", "for": "35s"}]'
-holds "nor is a partition's outage" opens_with verdict 'partition.longest_outage_ms per run'
+holds "nor is a partition's outage" states_one_value 'partition.longest_outage_ms was' 'partition.longest_outage_ms per run'
 holds "  and the head names the risky settings" grep -q 'no pre-vote; unclean elections for' "$folder/page/index.html"
 
 "$program" baseline save "$folder/raft.json" --runs 30 >"$folder/out"

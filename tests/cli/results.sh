@@ -53,7 +53,7 @@ holds "a client waits while all nodes are down" says_like "clients waited up to 
 
 # ---- every printed result is also a metric, however the run ends ----
 
-python3 -B tests/drawn/results.py "$program" "$folder/random" 1 "$(few_or_all 20 40)" || echo "not ok the results of random scenarios can be read"
+python3 -B tests/drawn/results.py "$program" "$folder/random" 1 40 || echo "not ok the results of random scenarios can be read"
 
 "$program" list metrics >"$folder/out"
 tells "the results are listed under their printed names" convergence_ms cold_start_ms not_converged first_term_share \

@@ -39,5 +39,5 @@ holds "the last line names the one file to open" test "$(tail -n 1 "$folder/out"
 expect "five runs are compared" 0 "$program" compare $plan --runs 5 --both 'name="a]]>b"' \
     --set cluster.raft.pre_vote=false --out "$folder/few"
 holds "gnuplot does not warn of the curves that have too few samples" test ! -s "$folder/err"
-holds "the page says why they are missing" page_has few 'too few samples'
+holds "the page leaves those curves out" eval '! page_has few "tail of the distribution"'
 holds "a name with ]]> leaves the charts well-formed XML" xmllint --noout "$folder"/few/*.svg

@@ -38,7 +38,7 @@ tells "a trend may turn" "falls and rises with election-timeout" "at 1000 ms, th
 "$program" new --preset etcd-3.6 --zones 3 --fault zone |
     jq 'del(.timeline[].until_repaired) | .objectives = {"client.wait_ms": "<= 500s", "failover_ms": "<= 10s"}' >"$folder/zone.json"
 run_study "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5
-check_results "harm comes before any trend" '(.judgement.reason | test("^1 of 3 rows fails.*the objective is")) and (.summary | startswith("Harm with 4 nodes: "))'
+check_results "harm comes before any trend" '(.judgement.reason | test("^1 of 3 rows fails.*missed failover_ms")) and (.summary | startswith("Harm with 4 nodes: "))'
 tells "an objective that all rows meet has no list" "<= 500s is met in every row."
 holds "strict is not named as a check" lacks -E "check \(?strict"
 "$program" report "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5 --out "$folder/drawn" >"$folder/out" 2>&1

@@ -81,7 +81,7 @@ done
 expect "a default cluster that never fails over does not excuse a slow failover" 1 \
     "$program" test "${chronik[@]}" --only power --runs 4 --set elector.rules=fixed --set elector.timeout=50s
 expect "another elector shares Chronik's term churn" 0 "$program" test "${chronik[@]}" --only pause --runs 2 --set elector.rules=fixed
-tells "  and the output says what was compared and counted" "default cluster, with the elector chronik-2.2.3," "controller and partition epochs"
+tells "  and the output says what was compared and counted" "default settings and the elector chronik-2.2.3 " "controller and partition epochs"
 expect "two brokers do not survive a crash" 1 "$program" test --preset chronik --brokers 2 --only crash --runs 2
 tells "  and their min ISR is called an assumption" "With min ISR 1, as assumed,"
 expect "without --brokers, Chronik's Raft passes" 0 "$program" test --preset chronik --only crash --runs 2

@@ -262,6 +262,20 @@ static void find_faults_that_also_miss_limit(const struct explain *explain, stru
             strs_add(&advice->also_enough, name_as_cause(explain, advice, *others, ""));
 }
 
+/* Where no fault is necessary on most seeds or enough alone, names those without which the
+ * explained seed has no harm. */
+static void name_faults_of_this_seed(const struct explain *explain, struct advice *advice,
+                                     const struct left_out *others, uint32_t count, uint64_t budget)
+{
+    for (const struct left_out *one = others; one < others + count; one++) {
+        const struct score *score = one->variant.scores;
+        if (!score->decided || score->harms || score->amount >= advice->before.scores->amount)
+            continue;
+        advice->needs_several = advice->needs_faults = false;
+        add_necessary_fault(explain, advice, one, budget);
+    }
+}
+
 /* Tests whether the harm disappears without any faults. */
 static void rerun_without_faults(struct advice *advice, bool any_fault)
 {
@@ -290,6 +304,7 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
     bool *aggravates = allocate(scenario->item_count, sizeof *aggravates); /* of `others` */
     const struct deed **others = allocate(scenario->item_count + 1, sizeof(const struct deed *));
     struct left_out *needed = allocate(scenario->item_count, sizeof *needed);
+    struct left_out *unneeded = allocate(scenario->item_count, sizeof *unneeded); /* `others` */
     uint32_t other_count = 0, needed_count = 0;
     const struct episode *outages; /* outages[0] is the startup election */
     measures_episodes(run->measures, &outages);
@@ -312,6 +327,7 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
         } else if (!is_setup_entry(entry) && fault->action != entry->action->as_repair) {
             kept[fault->item] = false;
             aggravates[other_count] = shortens_wait(advice, &without);
+            unneeded[other_count] = (struct left_out){fault, without};
             others[other_count++] = fault;
         }
     }
@@ -337,6 +353,9 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
                 if (aggravates[i])
                     strs_add(&advice->aggravating, name_as_cause(explain, advice, others[i], ""));
     }
+    if (advice->needs_several && !advice->necessary.count)
+        name_faults_of_this_seed(explain, advice, unneeded, other_count, 2 * budget);
+    free(unneeded);
     free(aggravates);
     free(seen);
     free(kept);

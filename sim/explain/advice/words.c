@@ -546,7 +546,7 @@ static const struct fix *setting_with_shortest_wait(const struct advice *advice)
     const struct fix *best = NULL;
     for (const struct fix *fix = advice->fixes.items;
          fix < advice->fixes.items + advice->fixes.count; fix++)
-        if (shortens_wait_by_much(advice, fix) &&
+        if (!(fix->traits & REMOVES_FAULTS) && shortens_wait_by_much(advice, fix) &&
             (!best || (!fix->second != !best->second ? !fix->second
                                                      : fix->variant.scores->client_wait_ns <
                                                            best->variant.scores->client_wait_ns)))
@@ -567,8 +567,8 @@ static const char *added_harm_text(const struct fix *fix)
 static const char *objection_text(const struct fix *fix)
 {
     if (fix->misses)
-        return str("But it misses the %s %s.", fix->misses_check ? "check" : "objective",
-                   fix->misses);
+        return str("But it misses the %s %s%s.", fix->misses_check ? "check" : "objective",
+                   fix->misses, IF(!fix->misses_check, ", judged over several seeds"));
     if (fix->loss)
         return str("But across all seeds the result is worse: %s.", fix->loss);
     if (adds_harm_to_routine(fix))

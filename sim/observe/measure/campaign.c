@@ -201,7 +201,7 @@ static enum failure failure_of(const struct campaigns *campaigns,
     }
     if (!node->running || caller->paused)
         return FAILURE_STOPPED;
-    if (another_won)
+    if (another_won && (campaign->reached || !campaign->prevote))
         return FAILURE_ANOTHER;
     if (refusal != FAILURE_NONE)
         return refusal;

@@ -92,7 +92,7 @@ def check_failed_terms_chart():
     assert (folder / "failed-terms.dat").exists() == any(wanted.values())
     if any(wanted.values()):
         (_, bars), (_, labels) = read_chart("failed-terms")
-        assert sorted(row[2] for row in labels) == sorted(f"{reason}: {count:,}" for reason, count in wanted.items())
+        assert sorted(row[2] for row in labels) == sorted(f"{reason}: {count:,}" for reason, count in wanted.items() if count)
         assert [row[1] for row in bars] == sorted(filter(None, wanted.values()), reverse=True)
 
 
