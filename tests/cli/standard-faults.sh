@@ -72,7 +72,7 @@ holds "  but is shown first" judged WARN "disk hangs"
 expect "  it fails with --strict" 1 test_consul --strict "$(only hung-disk)"
 expect "  and if it misses an objective" 1 test_consul --objective 'client.wait_ms<=30s' "$(only hung-disk)"
 expect "a stuck partition leader misses an objective on failovers" 1 test_kafka --objective 'failover_ms<=20s' "$(only hung-disk)"
-tells "  although it has no failover" "missed failover_ms <= 20s; in the worst, the outage lasted until repaired"
+tells "  although it has no failover" "failover_ms: until repaired"
 expect "two limits on one metric both apply" 1 test_etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=1s' "$(only crash)"
 printf 'default.replication.factor=3\noffsets.topic.replication.factor=2\n' >no-min-isr.properties
 expect "an assumed min ISR lets two offsets replicas survive a fault" 0 test_kafka --settings no-min-isr.properties --skip second-failure

@@ -13,6 +13,7 @@ struct side_by_side {
     /* The heading of the current group of rows, such as "Failover". It is emptied once the group's
      * first row has printed it. */
     const char *name;
+    bool has_p99; /* there are enough runs for one */
 };
 
 /* Adds a row labelled `what`, with the group's heading if it is the group's first row. */
@@ -30,13 +31,12 @@ static const char *time_text(struct result_time time)
 }
 
 /* Returns p50, p99 and maximum, or "none" if `times` is NULL or empty. */
-static const char *times_text(const struct result_times *times)
+static const char *times_text(const struct result_times *times, bool has_p99)
 {
     if (!times || !times->count)
         return "none";
-    if (times->p50.known && !times->p99.known && times->longest.known) /* too few runs for a p99 */
-        return str("p50 %s, max %s", time_text(times->p50), time_text(times->longest));
-    return JOIN(", ", time_text(times->p50), time_text(times->p99), time_text(times->longest));
+    return JOIN(", ", time_text(times->p50), has_p99 ? time_text(times->p99) : "",
+                time_text(times->longest));
 }
 
 static const char *mean_per_run_text(const struct results *results, struct result_count count)
@@ -77,7 +77,8 @@ static void add_convergence_rows(struct side_by_side *table, bool partitions)
         bool by_cause = sides[side]->cause_count && (partitions || !both_cold);
         times[side] = times_text(unlike     ? NULL
                                  : by_cause ? &sides[side]->failover->convergence
-                                            : &sides[side]->convergence);
+                                            : &sides[side]->convergence,
+                                 table->has_p99);
     }
     add_row(table, has_topics(table) ? leader_kind_label(table, partitions) : when, times[0],
             times[1]);
@@ -134,8 +135,8 @@ static void add_failover_rows(struct side_by_side *table, bool partitions)
                 continue;
             const char *kind = has_topics(table) ? leader_kind_label(table, partitions) : "";
             add_row(table, JOIN(", ", kind, cause),
-                    times_text(failover_times_for_cause(sides[0], cause)),
-                    times_text(failover_times_for_cause(sides[1], cause)));
+                    times_text(failover_times_for_cause(sides[0], cause), table->has_p99),
+                    times_text(failover_times_for_cause(sides[1], cause), table->has_p99));
         }
 }
 
@@ -158,11 +159,14 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
 {
     const struct results *a = &report->runs->sides[0].sweep.results,
                          *b = &report->runs->sides[1].sweep.results;
-    struct side_by_side table = {.grid.columns = {{.title = ""},
-                                                  {.title = "times: p50, p99, max"},
-                                                  {.title = "A"},
-                                                  {.title = "B"}},
-                                 .sides = {a, b}};
+    bool has_p99 = report->runs->done >= 100;
+    struct side_by_side table = {
+        .grid.columns = {{.title = ""},
+                         {.title = has_p99 ? "times: p50, p99, max" : "times: p50, max"},
+                         {.title = "A"},
+                         {.title = "B"}},
+        .sides = {a, b},
+        .has_p99 = has_p99};
     bool topics = has_topics(&table);
     if (doc->format == DOC_TEXT)
         add_headline_row(report, &table.grid);
@@ -184,7 +188,7 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
     bool has_waits = a->waits.count || b->waits.count;
     if (has_waits)
         add_row(&table, a->producers && b->producers ? "producers waited" : "clients waited",
-                times_text(&a->waits), times_text(&b->waits));
+                times_text(&a->waits, has_p99), times_text(&b->waits, has_p99));
     if (has_waits && a->failed_share.number + b->failed_share.number != 0)
         add_row(&table, "requests failed", result_share_text(a->failed_share),
                 result_share_text(b->failed_share));
