@@ -517,6 +517,16 @@ static void add_lock_failure(struct watch *watch, const struct record *record)
     watch->lock_failures[watch->lock_failure_count++] = *record;
 }
 
+/* A sleep ends with its process, and a restarted node is awake. */
+static void end_lock_sleep(struct watch *watch, const struct record *crash)
+{
+    for (size_t i = 0; i < watch->lock_failure_count; i++) {
+        struct record *failure = &watch->lock_failures[i];
+        if (failure->node == crash->node)
+            failure->value = min_u64(failure->value, crash->at_ns - failure->at_ns);
+    }
+}
+
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct watch *watch = state;
@@ -532,6 +542,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         watch_stop(watch, cluster, record);
     }
     observe_quorum_event(watch, cluster, record);
+    if (record->kind == RECORD_CRASHED)
+        end_lock_sleep(watch, record);
     if (record->kind == RECORD_WRITE || record->kind == RECORD_DURABLE)
         watch_vote(watch, record);
     if (record->kind <= RECORD_LOST)

@@ -543,7 +543,9 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    bool open = node_takes_clients(node) && !lock_refuses_clients(world, node);
+    bool rejected =
+        node->state.options.read != RAFT_READ_LOCAL && client_forward_is_rejected(world, node);
+    bool open = node_takes_clients(node) && !rejected && !lock_refuses_clients(world, node);
     if (!open)
         call_turned_away(world, node, event->number);
     if (!open || node_defers(world, node, event) || call_held(world, node, event, event->number))

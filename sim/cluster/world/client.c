@@ -143,6 +143,12 @@ static void learn(struct world *world, uint32_t number, uint32_t leader)
         world->clients[number - 1].believed = leader;
 }
 
+bool client_forward_is_rejected(const struct world *world, const struct node *node)
+{
+    return node->state.host.proxies && node->lead && !node->state.held &&
+           link_rejects(world, node->state.id, node->lead);
+}
+
 /* A follower that passes its leader's answer on also passes on that a firewall rejects its packets,
  * that the leader is closing, or that the leader has closed its port. Only clients with "reconnect"
  * simulate closed connections. */
@@ -151,8 +157,8 @@ static bool proxies_in_vain(const struct world *world, const struct node *node, 
     const struct node *leader = &world->nodes[node->lead];
     if (!node->state.host.proxies || !node->lead)
         return false;
-    if (link_rejects(world, node->state.id, node->lead))
-        return !node->state.held;
+    if (client_forward_is_rejected(world, node))
+        return true;
     if (node_takes_clients(leader))
         return false;
     return leader->state.running ||

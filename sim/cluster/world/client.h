@@ -16,6 +16,8 @@ void client_send_command(struct world *world, uint32_t number, uint32_t to, uint
                          uint64_t bits);
 /* A command (client 0: of the plan) is proposed to the node's raft. */
 void client_propose(struct world *world, struct node *node, uint32_t number, uint64_t command);
+/* Returns true if the node proxies requests, and a firewall rejects its packets to the leader. */
+bool client_forward_is_rejected(const struct world *world, const struct node *node);
 /* Its next command is due. */
 void client_goes_on(struct world *world, uint32_t number);
 
