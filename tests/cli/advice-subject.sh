@@ -74,3 +74,13 @@ explain '"cluster": {"nodes": ["k1", "k2", "k3", "old1", "old2"], "voters": 5, "
  "topics": [{"name": "t", "partitions": 1, '"$three_replicas"'}], "duration": "60s",
  "timeline": [{"at": "4s", "do": "stop", "node": ["old1", "old2"]}, {"at": "30s", "do": "crash", "node": "k1", "for": "20s"}]'
 holds "voters that are no brokers have no replicas to move" eval 'says "Retire servers one at a time" && lacks "Move the replicas"'
+
+plan overlap '{"duration": "75s", "seed": 868, "cluster": {"nodes": 3, "raft": {"preset": "consul"}},
+ "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}}, "clients": [{"propose": {"every": "200ms"}, "timeout": "2s"}],
+ "timeline": [{"at": "18s", "do": "disk-slow", "node": "leader", "for": "18s", "fsync": "2s"},
+              {"at": "25s", "do": "crash", "node": "leader", "for": "13s", "power": true},
+              {"at": "32s", "do": "crash", "node": "follower", "for": "5s", "power": true}]}'
+expect "overlapping power losses cost the quorum" 1 "$program" run "$folder/overlap.json" --strict
+expect "  but the first alone does not" 0 "$program" run "$folder/overlap.json" --strict --set 'timeline[2]=null'
+"$program" explain "$folder/overlap.json" --runs 3 --jobs 1 >"$folder/out"
+holds "  so the second is named as a cause" says_like "Cause: [^.]*power loss on n3"

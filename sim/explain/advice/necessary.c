@@ -263,13 +263,15 @@ static void find_faults_that_also_miss_limit(const struct explain *explain, stru
 }
 
 /* Where no fault is necessary on most seeds or enough alone, names those without which the
- * explained seed has no harm. */
+ * explained seed no longer has its problem. */
 static void name_faults_of_this_seed(const struct explain *explain, struct advice *advice,
                                      const struct left_out *others, uint32_t count, uint64_t budget)
 {
     for (const struct left_out *one = others; one < others + count; one++) {
         const struct score *score = one->variant.scores;
-        if (!score->decided || score->harms || score->amount >= advice->before.scores->amount)
+        bool is_better = score->amount < advice->before.scores->amount ||
+                         (advice->trials.goal.harm != HARM_COUNT && !score->harms);
+        if (!score->decided || reproduces_problem(advice, score) || !is_better)
             continue;
         advice->needs_several = advice->needs_faults = false;
         add_necessary_fault(explain, advice, one, budget);
