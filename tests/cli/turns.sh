@@ -50,7 +50,7 @@ holds "each:controller leaves out brokers" hits_nodes n4 0 kafka --set 'timeline
 write_scenario hasty '{"when": {"record": "serving"}, "after": "5s", "do": "stop", "node": "each:node",
     "every": "2s", "for": "10s"}' '"strict": true,'
 "$program" explain "$folder/hasty.json" >"$folder/out"
-tells "explain suggests a roll that waits" "Take one step at a time" "timeline[1].healthy_for=0s"
+tells "explain suggests a roll that waits" "Take one step at a time, and wait until" "timeline[1].healthy_for=0s"
 tells "explain names all turns as the cause" "of one node after another"
 expect "shrink accepts turns" 0 "$program" shrink "$folder/hasty.json" --out "$folder/small.json"
 holds "shrink replaces turns by named nodes" grep -q '"stop", "node": "n' "$folder/small.json"

@@ -18,12 +18,14 @@
 #define OUTAGE {HARM_long_outage, GAUGE_LEADERLESS}
 #define PARTITION_OUTAGE {HARM_long_outage, GAUGE_PARTITION}
 #define HARMLESS {HARM_COUNT, GAUGE_LEADERLESS}
+#define LIMIT {HARM_COUNT, GAUGE_LIMIT}
 #define COUNT_OF(harm) {HARM_##harm, GAUGE_COUNT}
 /* clang-format on */
 
 /* clang-format off */
 /* A run's score: the amount to reduce, then other members. An ordinary failover takes 2000. */
 #define RUN(...) {.decided = true, .failover_ns = 2000, .amount = __VA_ARGS__}
+#define MEETS(...) RUN(__VA_ARGS__, .reading.meets = true)
 #define NO_RESULT {.decided = false}
 /* clang-format on */
 
@@ -78,6 +80,18 @@ static const struct row {
      "lower",
      {{4, RUN(100), RUN(50, .ordinary = true)},
       {4, RUN(100, .ordinary = true), RUN(50, .ordinary = true)}}},
+
+    {"a small gain that meets a limit", LIMIT, "gone", {{8, RUN(100), MEETS(99)}}},
+    {"a large gain that misses it", LIMIT, "lower", {{8, RUN(100), RUN(10)}}},
+    {"only half of the other runs meet it",
+     LIMIT,
+     "lower",
+     {{5, RUN(100), MEETS(50)}, {4, RUN(100), RUN(60)}}},
+    {"only the other runs gain", LIMIT, "same", {{1, RUN(100), RUN(100)}, {7, RUN(100), MEETS(9)}}},
+    {"only the explained run gets a new harm",
+     LIMIT,
+     "gone, adds term-churn",
+     {{1, RUN(100), MEETS(9, .harms = CHURN)}, {19, RUN(100), MEETS(9)}}},
 
     {"half as many leader changes",
      HARMLESS,

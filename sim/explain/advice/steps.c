@@ -475,8 +475,8 @@ static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind 
 static void propose_one_server_at_a_time(struct fixes *fixes)
 {
     static const struct fix_kind in_turn = {EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
-                                            "Take one step at a time: wait until each server is "
-                                            "back, reachable and caught up before you continue",
+                                            "Take one step at a time, and wait until each server "
+                                            "has caught up: a majority then stays available",
                                             "too little time between steps",
                                             "the procedure takes longer"};
     static const struct fix_kind in_sync = {

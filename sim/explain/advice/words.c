@@ -701,15 +701,17 @@ static const struct fix_kind *suggest_risk_reducing_action(const struct advice *
 /* Returns true if the fix may help, and so must not be listed among the changes that did not help.
  * An operator's intervention during the incident always counts, whatever its rating. The rating may
  * reflect only the longest wait, and an intervention that is too late for that wait can still
- * prevent later waits. So does a fix that ends this run's harms and shortens its longest wait. */
+ * prevent later waits. So does a fix that ends this run's harms and shortens its longest wait, and
+ * one with which this run meets its limit. */
 static bool may_help(const struct advice *advice, const struct fix *fix)
 {
     const struct score *before = advice->before.scores, *after = fix->variant.scores;
     bool ends_harms = fix->variant.tried && before->harms && !after->harms &&
                       falls_by_a_tenth(before->wait_ns, after->wait_ns);
     return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults || ends_harms ||
-           fix->judgement.keeps_data_offline || shortens_wait_by_much(advice, fix) ||
-           fix->traits & HINDSIGHT || fix->effort == EFFORT_RESCUE ||
+           (fix->variant.tried && after->reading.meets) || fix->judgement.keeps_data_offline ||
+           shortens_wait_by_much(advice, fix) || fix->traits & HINDSIGHT ||
+           fix->effort == EFFORT_RESCUE ||
            (advice->before.scores[0].missed && fix->variant.tried &&
             !fix->variant.scores[0].missed);
 }
