@@ -648,11 +648,14 @@ static const struct decision verdicts[] = {
      "status: 1 | got: missed it did not end"},
     {"no leader was elected or required",
      RAFT("20s") TIMELINE(AT("0s", "crash", ON_TWO)),
-     "status: 6 | why: no leader was elected in 20*s; a longer run would not help: * | "
+     "status: 6 | why: no leader was elected in 20*s: no healthy quorum is connected; if * | "
      "failure: no leader was elected"},
     {"unless that is expected",
      RAFT("20s") TIMELINE(AT("0s", "crash", ON_TWO)) EXPECTING("no-leader"),
      "status: 0"},
+    {"the nodes are still starting",
+     "'duration': '20s', 'cluster': {'nodes': 3, 'startup': '1h'}",
+     "status: 6 | why: no leader was elected in *, and a node takes up to * to start; *"},
     {"a target is missing for want of a leader",
      RAFT("10s") TIMELINE(AT("1ms", "crash", ON("leader"))),
      "status: 6 | why: $.timeline?0? (crash at *) matched no target; "

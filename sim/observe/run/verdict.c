@@ -294,10 +294,14 @@ static const char *no_leader_reason(const struct run *run)
         return NULL;
     const char *why = liveness_needs(&run->liveness, run->cluster, &until_ns);
     const char *whole = str_duration(run->simulated_ns);
+    uint64_t startup_ns =
+        run->scenario->warm_start ? 0 : distribution_high(&run->scenario->startup);
     if (why)
-        return str("no leader was elected in %s; a longer run would not help: %s; if that is "
-                   "intended, add \"no-leader\" to \"expected_harms\"",
-                   whole, why);
+        return str("no leader was elected in %s: %s%s; if that is intended, add \"no-leader\" to "
+                   "\"expected_harms\"",
+                   whole, why,
+                   IF(startup_ns > run->simulated_ns, ", and a node takes up to %s to start",
+                      str_duration(startup_ns)));
     return str(
         "no leader was elected in %s; run for %s or more to find out whether that is a failure",
         whole, str_duration((until_ns / NS_PER_S + 1) * NS_PER_S));
