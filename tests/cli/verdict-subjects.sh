@@ -58,6 +58,8 @@ for command in sweep test "report --matrix network.loss=0,0.001% --out $folder/s
     expect "$command passes with offline data" 0 with_stderr "$program" $command "$folder/unclean.json" "${clean[@]}" --runs 3
     tells "and does not call it destroyed" "lost access to acknowledged data" "$offline"
 done
+expect "a suite has destroyed data and offline data" 0 "$program" test "$folder/unclean.json" "$folder/gone.json"
+tells "and lists them apart" "Data was lost in unclean Data was left offline in gone"
 "$program" sweep "$folder/unclean.json" "${clean[@]}" --runs 3 --store "$folder/runs.db" >/dev/null
 expect "a results file is judged again" 1 "$program" merge "$folder/runs.db" "${no_loss[@]}"
 tells "and has kept the split" "$offline"
@@ -67,6 +69,8 @@ tells "still has the loss" "lost acknowledged data"
 holds "and does not guess the split" lacks -E "destroyed|stay down"
 expect "a baseline is saved with destroyed data" 0 "$program" baseline save "$folder/unclean.json" --runs 3
 tells "and says so" "writes destroyed"
+expect "a baseline without that loss replaces it" 0 "$program" baseline save "$folder/unclean.json" --runs 3 --set 'timeline[2]=null'
+tells "and does not guess what kind of loss the old one had" "acknowledged data destroyed or offline: 3 of 3 runs → 0 of 3"
 
 expect "turning unclean elections off" 0 "$program" compare "$folder/unclean.json" "${clean[@]}" --runs 12
 holds "is a trade-off, with its outage" judged UNDECIDED "trade-off" "B keeps acknowledged writes that A destroys" "leaderless partitions"

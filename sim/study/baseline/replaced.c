@@ -154,9 +154,10 @@ void baseline_write_replacement(const struct baseline_replacement *replacement, 
     }
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         strs_add(&results, IF(has_harm_changed(replacement, row), "%s: %s of %s → %s of %s",
-                              harm_row_title(row), str_count(old->harms[row]),
-                              str_counted(seed_count(old), "run"), str_count(now->harms[row]),
-                              str_count(seed_count(now))));
+                              row == HARM_data_lost ? "acknowledged data destroyed or offline"
+                                                    : harm_row_title(row),
+                              str_count(old->harms[row]), str_counted(seed_count(old), "run"),
+                              str_count(now->harms[row]), str_count(seed_count(now))));
     doc_print(doc, "    Compared with the baseline that it replaces:\n");
     for (size_t i = 0; i < replacement->edits.count; i++)
         DOC_SAY(doc, replacement->edits.items[i], .label = "    change", .indent = 12);

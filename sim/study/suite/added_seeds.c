@@ -56,6 +56,7 @@ static void report_unexpected_harm(const struct added_runs *added, enum harm_id 
 {
     struct suite_case *one = added->one;
     const struct lost_writes lost = added->side->facts[seed - added->runs->first].account.lost;
+    lost_writes_add(&one->lost, lost);
     suite_set_harm(one, id, str("an added run %s", harm_phrase_with_split(id, NULL, lost)), seed);
     one->unexpected |= 1U << id;
     if (one->scenario.strict && one->seeds)

@@ -67,12 +67,17 @@ static void print_cases(const struct suite *suite, struct suite_blocks blocks, b
 
 static void print_losses(const struct suite *suite, bool brief, struct doc *doc)
 {
-    struct strs names = {0};
+    struct strs lost = {0}, offline = {0};
     for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
-        if (suite_case_lost_data(one) || harms_have(one->unexpected, HARM_data_lost))
-            strs_add(&names, str_escaped(suite_name(one)));
-    DOC_SAY(doc, strs_join(brief ? strs_first(names, LOSSES_NAMED) : names, ", "),
+        if (suite_case_lost_data(one))
+            strs_add(&lost, str_escaped(suite_name(one)));
+        else if (harms_have(one->unexpected, HARM_data_lost))
+            strs_add(lost_writes_are_all_offline(one->lost) ? &offline : &lost,
+                     str_escaped(suite_name(one)));
+    DOC_SAY(doc, strs_join(brief ? strs_first(lost, LOSSES_NAMED) : lost, ", "),
             .label = "Data was lost in", .indent = 17);
+    DOC_SAY(doc, strs_join(brief ? strs_first(offline, LOSSES_NAMED) : offline, ", "),
+            .label = "Data was left offline in", .indent = 25);
 }
 
 /* A brief page names only the accepted causes that did not occur. */

@@ -34,6 +34,7 @@ struct suite_result {
         restated;               /* of the own seed, as in struct suite_case */
     bool excused;               /* the same */
     struct silent_node silence; /* the same */
+    struct lost_writes lost;    /* the same */
     struct suite_refusals changes;
     uint64_t work_ns;
     /* The accepted rules that broke. Their names are constants, which a forked worker shares with

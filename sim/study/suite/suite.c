@@ -331,6 +331,7 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
         at += strlen(words) + 1;
     }
     one->unexpected |= head.unexpected;
+    lost_writes_add(&one->lost, head.lost);
     one->stated |= head.stated;
     one->restated |= head.restated;
     one->changes.refused |= head.changes.refused;

@@ -159,6 +159,7 @@ static void keep_harms(struct suite_case *one, const struct sweep *sweep)
 {
     one->excused |= sweep->excused > 0;
     one->outweighed |= sweep->outweighed;
+    lost_writes_add(&one->lost, sweep->lost);
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct harm_runs *harm = &sweep->news[id];
         if (!harm->runs || (!harm->unexpected && harms_have(one->unexpected, id)))

@@ -392,6 +392,8 @@ static void note_own_run(const struct suite_case *one, const struct run *run,
     head->excused = !one->swarm && run->account.excused;
     head->outweighed = run->account.outweighed;
     head->unexpected = head->harms & account_unexpected(&run->account);
+    if (harms_have(head->harms, HARM_data_lost))
+        head->lost = lost_writes_of_run(run->measures);
 }
 
 static void work_seed(const struct suite *suite, struct worker_state *state,
