@@ -156,6 +156,7 @@ static struct told_partition partition_for(const struct explain *explain, struct
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct client_plan *plan = part.client ? &scenario->clients[part.client - 1] : NULL;
+    must(part.partition || plan);
     if (!part.partition && plan->group)
         part.partition = 1 + plan->coordinator_partition;
     struct told_partition told = {

@@ -34,7 +34,8 @@ tells "the head lists both" "the objective is >= 0.9999" "limit >= 0.999 "
 missed=$(python3 -c "import csv; print(sum(float(row['failover_ms']) > 1200 for row in csv.DictReader(open('$folder/runs.csv'))))")
 holds "some runs, but not all, have a failover above the limit" test "$missed" -gt 0 -a "$missed" -lt 20
 for command in sweep test "compare --strict --set network.loss=0" "report --matrix network.loss=0,0.001% --out $folder/study"; do
-    expect "$command misses a limit on every run" 1 with_stderr "$program" $command "$folder/crash.json" --runs 20 --objective 'failover_ms<=1.2s'
+    read -ra words <<<"$command"
+    expect "$command misses a limit on every run" 1 with_stderr "$program" "${words[@]}" "$folder/crash.json" --runs 20 --objective 'failover_ms<=1.2s'
     tells "and says how many runs missed it" "$missed of 20 runs missed failover_ms <= 1.2s; the worst took"
 done
 expect "a sweep misses a limit on a count" 1 "$program" sweep "$folder/crash.json" --runs 20 --objective 'leader_changes<=0'
@@ -55,7 +56,8 @@ holds "keeps its entries" json_has '.metrics | .["data.lost"] > 0 and .["data.of
 expect "a run with offline data misses data.lost == 0" 1 "$program" run "$folder/unclean.json" "${clean[@]}" "${no_loss[@]}"
 holds "and its verdict says that nothing is destroyed" judged FAIL "$offline"
 for command in sweep test "report --matrix network.loss=0,0.001% --out $folder/study"; do
-    expect "$command passes with offline data" 0 with_stderr "$program" $command "$folder/unclean.json" "${clean[@]}" --runs 3
+    read -ra words <<<"$command"
+    expect "$command passes with offline data" 0 with_stderr "$program" "${words[@]}" "$folder/unclean.json" "${clean[@]}" --runs 3
     tells "and does not call it destroyed" "lost access to acknowledged data" "$offline"
 done
 expect "a suite has destroyed data and offline data" 0 "$program" test "$folder/unclean.json" "$folder/gone.json"

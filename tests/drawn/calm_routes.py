@@ -80,8 +80,9 @@ def random_spike(seed: int) -> Json:
     chance = random.Random(seed)
     preset, scale = chance.choice([("nomad", 1), ("nomad", 1), ("hashicorp-1.6", 1), ("consul", 5)])
     latency_ms = chance.choice([1, 5, 20, 20, 30])
-    links, ways = chance.choice([({}, 2), ({}, 2), ({"from": "leader", "to": "others"}, 1),
-                                 ({"from": "others", "to": "leader"}, 1)])
+    directions: list[tuple[Json, int]] = [({}, 2), ({}, 2), ({"from": "leader", "to": "others"}, 1),
+                                          ({"from": "others", "to": "leader"}, 1)]
+    links, ways = chance.choice(directions)
     round_trip_ms = 500 * scale + chance.randint(-60, 8 * latency_ms)
     clients = chance.choice([[], [], [{"propose": {"every": "100ms", "from": f"{4 * scale}s"}, "timeout": "1s"}]])
     return {"duration": f"{7 * scale}s", "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": preset}},

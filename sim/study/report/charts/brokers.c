@@ -46,8 +46,8 @@ static void fill_partitions_per_broker_chart(const struct study *study, struct d
                                    .to = value_ms(study->worst->simulated_ns).number};
         diagram->y = (struct axis){
             .label = "partitions led by each broker (count)", .lanes = true, .to = led.lane_count};
-        diagram->height =
-            (uint32_t)max_u64(diagram_panel(false).height, led.lane_count * LED_LANE_PIXELS);
+        diagram->height = (uint32_t)max_u64(diagram_panel(false).height,
+                                            (uint64_t)led.lane_count * LED_LANE_PIXELS);
         chart_faults(study, diagram);
         add_broker_lanes(study, &led, diagram);
     }
