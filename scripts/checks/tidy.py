@@ -56,11 +56,12 @@ EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/rec
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/logs/read.c sim/observe/run
     sim/show/outputs sim/study/sweep/run.c sim/study/suite/work.c sim/study/standard/run.c sim/study/suite/smallest.c sim/cli/commands
     sim/cli/junit_times.c sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/live/compare sim/wasi/workers.c"""
-# These search SVG, escape codes, paths, JSON, settings or flags.
+# These search SVG, escape codes, paths, JSON, settings, flags or stack traces.
 PARSERS = """sim/show/document.c sim/show/output_name.c sim/show/system.c sim/show/folder/writer.c sim/show/gnuplot/draw.c
     sim/show/gnuplot/web.c sim/study/baseline/faults.c sim/study/baseline/upgrade.c sim/study/compare/parameter.c
     sim/study/report/cache.c sim/study/report/source.c sim/study/starter/rows.c sim/study/starter/write.c
-    sim/study/suite/find.c sim/explain/page/picture/offers.c sim/explain/advice/fix.c sim/explain/advice/routine.c
+    sim/study/suite/cause.c sim/study/suite/find.c
+    sim/explain/page/picture/offers.c sim/explain/advice/fix.c sim/explain/advice/routine.c
     sim/explain/advice/search.c sim/explain/advice/steps.c sim/explain/advice/words.c sim/explain/advice/written.c"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),

@@ -1,5 +1,5 @@
-/* Sums up the outage of the partition whose story is told, the other partitions and the clients'
- * waits. Every figure is a metric's part or a row of the run's list of outages. */
+/* Sums up the outage of the partition that the story is about, the other partitions and the
+ * clients' waits. Every figure is a metric's part or a row of the run's list of outages. */
 
 #include "sim/observe/measure/partition_outage.h"
 

@@ -12,7 +12,7 @@ struct told_partition {
     bool found;
     uint32_t index;
     struct interval time; /* includes `part` and `outage` */
-    struct run_part part; /* PART_NONE if only the partition's outage is told */
+    struct run_part part; /* PART_NONE if the story has only the partition's outage */
     bool has_outage;
     struct outage outage; /* the one that the part is, or else that overlaps it most */
 };
@@ -27,8 +27,8 @@ enum story_kind {
 
 struct story {
     enum story_kind kind;
-    struct interval time; /* the period that is told */
-    struct run_part part; /* PART_NONE if the longest outage is told */
+    struct interval time; /* the period that the story covers */
+    struct run_part part; /* PART_NONE if the story is about the longest outage */
     uint32_t election;    /* the Raft outage that overlaps the part most, or else the longest */
     /* In a story of another kind, the partition with the longest outage. */
     struct told_partition partition;

@@ -437,7 +437,7 @@ static const char *outages_summary(const struct explain *explain, const struct s
     return strs_join(sentences, " ");
 }
 
-/* Without -v, a wait beside the story's part is told only if it is a harm or overlaps that part. */
+/* Without -v, another wait is described only if it is a harm or overlaps the story's part. */
 static bool is_further_wait_told(const struct explain *explain, const struct story *story,
                                  const struct service_wait *wait)
 {

@@ -21,7 +21,7 @@ struct timeline_event {
 struct timeline {
     const struct explain *explain;
     uint32_t partition;
-    uint32_t client;          /* whose wait is told, or 0 */
+    uint32_t client;          /* whose wait the timeline shows, or 0 */
     struct raft_set replicas; /* at any time of the run */
     struct interval period;
     uint64_t outage_end_ns;
@@ -86,7 +86,7 @@ void timeline_add_broker_events(struct timeline *timeline);
 /* ---- timeline_partition.c ---- */
 
 void timeline_add_partition_changes(struct timeline *timeline);
-/* If a consumer's wait is told, adds when a replaced leader stepped down, if that took long. Until
+/* For a consumer's wait, adds when a replaced leader stepped down, if that took long. Until
  * then, that broker answers fetches as the leader. */
 void timeline_add_lingering_leaders(struct timeline *timeline);
 /* Puts the state before the period in front of the first event at which it held. */
@@ -106,7 +106,7 @@ void timeline_include_late_writes(struct timeline *timeline);
 void timeline_add_stuck_records(struct timeline *timeline);
 /* See partition_queue_text. */
 const char *timeline_queue_text(const struct timeline *timeline);
-/* If a consumer's wait is told, adds its fetches from the partition's leaders that were slow. */
+/* For a consumer's wait, adds its fetches from the partition's leaders that were slow. */
 void timeline_add_slow_fetches(struct timeline *timeline);
 void timeline_add_waits_for_old_controller(struct timeline *timeline);
 void timeline_add_coordinator_waits(struct timeline *timeline);
