@@ -143,5 +143,6 @@ function outageLabels(run, outage) {
   if (outage.state) return [`${outage.cause} (${long})`, `${outage.state} for ${long}`, long];
   const what = partitions ? `${many} without a working leader for ${long}` : `${long} without a working leader`;
   const causes = outage.cause ? [`${what}: ${outage.cause}`, `${outage.cause} (${long})`] : [];
+  if (outage.cause && partitions > 1) causes.push(outage.cause); // Their own rows give the lengths.
   return [...causes, what, `no leader for ${long}`, long];
 }
