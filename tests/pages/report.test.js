@@ -127,6 +127,9 @@ const settings = {
   tune: ['tune', 'scenarios/leader-crash.json', '--set', 'network.transport=tcp', '--set', 'network.loss=0.02',
     '--runs', '100', '--budget', '100ms']};
 
+/* With clients there is a card for waits. Twenty runs are too few for a chart of the tail. */
+const cardsAndCharts = {compare: [3, 2], 'compare of Kafka': [4, 1], 'compare of a harm': [4, 2], tune: [3, 2]};
+
 /* Runs the command `settings[name]`, and returns the path of the HTML page that it wrote. */
 function writeComparisonPage(name) {
   const {stdout, stderr} = spawnSync(RAFTSIM, [...settings[name], '--out', join(folder, name)], {cwd: top, encoding: 'utf8'});
@@ -141,7 +144,7 @@ for (const name of Object.keys(settings))
         const page = await open(made[name] ??= writeComparisonPage(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
         assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()],
-          [3, name === 'compare of a harm' ? 3 : 2]);
+          cardsAndCharts[name]);
         assert.deepEqual([...await layoutProblems(page), ...page.wrong], []);
         await page.close();
       });
@@ -170,7 +173,7 @@ for (const width of [1200, 390]) {
     test(`a study of ${name} at ${width} px: no label overlaps or is too small, and nothing sticks out`, async () => {
       const page = await open(study(name), width);
       if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}.png`), fullPage: true});
-      assert.ok(await page.locator('svg:visible').count() >= 4);
+      assert.ok(await page.locator('svg:visible').count() >= 3); // A result with one value has no chart.
       assert.deepEqual([...await layoutProblems(page), ...page.wrong], []);
       await page.close();
     });
