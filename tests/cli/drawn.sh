@@ -9,7 +9,7 @@ holds "every key of the schema and every parameter of an action is drawn" \
 if at_full_speed; then
     # Each law fails if its scenarios are not varied enough. The short ranges of seeds were chosen to pass that check.
     holds "all commands name the same gravest harm, and no green run ends broken" \
-        python3 -B tests/drawn/one_account.py "$program" "$folder/account" "$(few_or_all 17 1)" "$(few_or_all 23 60)"
+        python3 -B tests/drawn/one_account.py "$program" "$folder/account" "$(few_or_all 17 1)" "$(few_or_all 27 60)"
     holds "both gates judge a drawn change alike, and no advice is worse" \
         python3 -B tests/drawn/one_judge.py "$program" "$folder/judge" "$(few_or_all 4 1)" "$(few_or_all 6 10)"
     holds "no gate passes a share of failed requests that rose beyond the tolerance" \

@@ -95,7 +95,8 @@ def harms_named_by_commands(commands, run, titles):
     yield "compare", most_serious_harm(commands.run_json("compare", "s.json", *seeds, "--set", "description=other"))
     commands.run_text("report", "s.db", "--out", "report", "--jobs", "1")
     banner = (commands.folder / "report/index.html").read_text().partition('class="verdict')[2].partition("<h2")[0]
-    yield "report", first_harm_named(html.unescape(banner).lower(), {**titles, "the safety rule": "safety"})
+    yield "report", first_harm_named(html.unescape(banner).lower(),
+                                     {**titles, "the safety rule": "safety", "lost access to acknowledged data": "data-lost"})
     commands.run_text("plot", "s.json", "--out", "plot")
     page = next((commands.folder / "plot").glob("*.html")).read_text()
     yield "plot", most_serious_harm(read_embedded_page_data(page))
