@@ -84,3 +84,31 @@ expect "overlapping power losses cost the quorum" 1 "$program" run "$folder/over
 expect "  but the first alone does not" 0 "$program" run "$folder/overlap.json" --strict --set 'timeline[2]=null'
 "$program" explain "$folder/overlap.json" --runs 3 --jobs 1 >"$folder/out"
 holds "  so the second is named as a cause" says_like "Cause: [^.]*power loss on n3"
+holds "  and five voters are advised, although a slow leader then still delays the failover" advised 1 "cluster.nodes=5" "5 s to 0 ms"
+
+explain "$(kafka "$three_replicas")"', "duration": "25s", "objectives": {"client.wait_ms": "<= 8s"},
+ "timeline": [{"at": "5s", "do": "cut", "from": "b1", "to": "b2", "both": true, "for": "9s"}]'
+holds "the lag time is shortened far enough to meet the limit" advised 1 "replica.lag.time.max.ms = 4000"
+
+explain "$(kafka "$three_replicas")"', "duration": "45s", "objectives": {"client.wait_ms": "<= 5s"},
+ "timeline": [{"at": "5s", "do": "crash", "node": "b1", "power": true}]' --format json
+holds "a request timeout is tried that does not send the producer back to the dead leader" \
+    json_has "[$numbered | .subject.value] | min < 12000"
+
+slow_leader='"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "200ms"}, "timeout": "5s"}],
+ "timeline": [{"at": "21s", "do": "disk-slow", "node": "leader", "for": "17s", "fsync": "800ms", "id": "the \"slow\" disk"}]'
+explain "$slow_leader" --format json
+holds "an impatient client is no fix for the time without a leader" \
+    json_has "[$numbered | .set[]] | length > 0 and all(contains(\"clients[0].timeout\") | not)"
+holds "the node that is stopped is the faulty one on every seed, and the fault keeps its target" \
+    json_has "any($numbered | .set; length == 1 and (.[0] | contains(\"stop\") and contains(\"same-as:the\")))"
+
+plan halves '{"duration": "50s", "seed": 772, "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}},
+ "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.1"}}, "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}],
+ "clients": [{"produce": {"topic": "t", "every": "500ms"}}],
+ "timeline": [{"at": "12s", "do": "delay", "for": "11s", "from": "n2", "both": true, "add": "2s"}, {"at": "13s", "do": "pause", "node": "n1", "for": "22s"}]}'
+"$program" explain "$folder/halves.json" --runs 3 --jobs 1 >"$folder/out"
+holds "a fault that doubles the outage is named, although the clients wait as long without it" \
+    says_like "Cause: the process pause on n1[^.]*\. It was made worse by the added latency"
+holds "a fix shows the measure of the verdict, and not only the wait" \
+    says_like "enough CPU and memory\. Longest time without a partition leader: 2[0-9.]+ s to 0 ms\. Clients. longest wait"

@@ -63,7 +63,7 @@ explain 2 ', "timeout": "5s"' '{"at": "15s", "do": "flap", "node": "b2", "down":
  {"at": "40s", "do": "crash", "node": "b3", "for": "30s"}' --set 'topics[0].partitions=3' --set 'cluster.nodes=["b1", "b2", "b3", "c1", "c2", "c3"]' \
     --set 'clients[0].produce.every=1s' # Fewer packets leave the budget for a second seed, which must agree.
 holds "a fault that only lengthens the wait is named after the cause" \
-    says_like "Cause: the intermittent link failure[^.]*\. The clients' longest wait was made longer by the crash of b3"
+    says_like "Cause: the intermittent link failure[^.]*\. It was made worse by the crash of b3"
 
 explain 2 '' '{"at": "14s", "do": "drop", "for": "16s", "kinds": ["produce"], "to": "b1", "both": true},
  {"at": "30s", "do": "crash", "node": "controller", "for": "12s"}, {"at": "31s", "do": "crash", "node": "b3", "for": "25s"}' \

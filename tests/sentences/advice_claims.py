@@ -17,6 +17,7 @@ Json = dict[str, Any]
 Sets = tuple[str, ...]
 
 FIGURE = r"((?:at least )?[\d.,]+(?: (?:ms|s|min|h))?)"
+OFFLINE = r"(?: \((all|[\d,]+) only on nodes that stay down\))?"
 UNITS = {"": 1, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}
 OTHER_SEEDS = 4
 HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader": "no-leader",
@@ -339,13 +340,12 @@ def no_other_fault(case: Case, entry: Entry) -> bool | None:
     return all_known([is_enough(case, [*necessary, path]) for path in others])
 
 
-@claim(r"^The clients' longest wait was made longer by (.*)\.$")
+@claim(r"^It was made worse by (.*)\.$")
 def aggravating(case: Case, _: Entry, listed: str) -> bool | None:
-    def lengthens_wait(path: str | None) -> bool:
-        return any(metric(case.run(case.base + (f"{path}=null",), offset), "client.wait_ms")
-                   < 0.9 * metric(case.run(case.base, offset), "client.wait_ms") for offset in range(2))
+    def makes_worse(path: str | None) -> bool:
+        return any(is_smaller(case.run(case.base, offset), case.run(case.base + (f"{path}=null",), offset)) for offset in range(2))
     named = [is_named_fault(case, phrase, int(line)) for phrase, line in re.findall(r"the ([^()]*) \(line (\d+)", listed)]
-    return all_known([*named, *(path is not None and lengthens_wait(path) for path in named_paths(case, listed))])
+    return all_known([*named, *(path is not None and makes_worse(path) for path in named_paths(case, listed))])
 
 
 @claim(r"^None of them does as much harm alone, and ")
@@ -435,10 +435,19 @@ def has_figure(run: Json, label: str, figure: str) -> bool | None:
     return any(agrees(figure, length) or float(number) * UNITS[unit] < length for length in lengths)
 
 
-@claim(rf"^(?!.*typical)([A-Z][^:(]*): {FIGURE} to {FIGURE}\.$")
+@claim(rf"^(?!.*typical|Lost )([A-Z][^:(]*): {FIGURE} to {FIGURE}\.$")
 def figures(case: Case, entry: Entry, label: str, old: str, new: str) -> bool | None:
     before, after = next(case.pairs(entry))
     return all_known([has_figure(before, label, old), has_figure(after, label, new)])
+
+
+@claim(rf"^Lost [a-z ]+: {FIGURE}{OFFLINE} to {FIGURE}{OFFLINE}\.$")
+def lost_figures(case: Case, entry: Entry, *printed: str | None) -> bool:
+    def is_split(run: Json, lost: str | None, offline: str | None) -> bool:
+        return agrees(lost or "", metric(run, "data.lost")) and agrees(
+            (lost if offline == "all" else offline) or "0", metric(run, "data.offline"))
+    before, after = next(case.pairs(entry))
+    return is_split(before, *printed[:2]) and is_split(after, *printed[2:])
 
 
 @claim(rf"^Clients wait longer: {FIGURE} instead of {FIGURE}\.$")
@@ -555,7 +564,7 @@ def routine_wait(case: Case, entry: Entry, routine: str) -> bool | None:
 
 # ---- the advice as a whole ----
 
-@claim(r"^This run had no harm(?:, but the cluster lost its leader (\d+) times)?\.$")
+@claim(r"^This run had no harm(?: beyond what the scenario allows)?(?:, but the cluster lost its leader (\d+) times)?\.$")
 def no_harm(case: Case, _: Entry, losses: str | None) -> bool:
     run = case.run(case.base)
     return not run["harms"] and (losses is None or int(losses) == len(run["episodes"]) - 1)

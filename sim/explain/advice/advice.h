@@ -59,8 +59,8 @@ struct advice {
     struct strs sufficient;
     bool needs_several;
     /* Set only if the necessary faults do reproduce the problem. `aggravating`: each other fault
-     * without which clients wait much less. For a missed limit, `also_enough` takes its place: each
-     * other fault that misses the limit on its own. */
+     * without which the outage or the wait is much shorter. For a missed limit, `also_enough` takes
+     * its place: each other fault that misses the limit on its own. */
     struct strs aggravating, also_enough;
     /* The paths of the entries that matter only because they kept another entry from helping */
     struct strs incidental;

@@ -50,7 +50,9 @@ enum fix_trait {
     LOSES_SERVER = 1 << 8, /* the fix gives up a server, which a partial gain does not justify */
     RISKS_DATA = 1 << 9, /* acknowledged data is less safe, so the fix's price is always printed */
     /* No operator can do this: it avoids a passing fault, or repairs one within seconds. */
-    HINDSIGHT = 1 << 10
+    HINDSIGHT = 1 << 10,
+    /* The fix only makes clients give up sooner, so it cannot end an outage of the servers. */
+    HURRIES_CLIENTS = 1 << 11
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only

@@ -42,9 +42,10 @@ static uint32_t harms_without_fix(const struct score *before, const struct score
     /* A safety violation stops the run early and hides later harms. */
     uint32_t harms = broke_safety_rule(before) ? before->harms | after->harms
                                                : harms_not_new_after(before->harms);
-    /* A wait during a long outage is reported as that outage. So a wait that the fix does not
-     * lengthen only changes its name. */
-    if (harms_have(harms, HARM_long_outage) && after->wait_ns <= before->wait_ns)
+    /* A wait during a long outage or a lost quorum is reported as that harm. So a wait that the fix
+     * does not noticeably lengthen only changes its name. */
+    if ((harms_have(harms, HARM_long_outage) || harms_have(before->harms, HARM_not_survived)) &&
+        !falls_by_a_tenth(after->wait_ns, before->wait_ns))
         harms |= after->harms & HARM_BIT(client_outage);
     return harms;
 }
@@ -309,6 +310,10 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
         (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
     if (goal->gauge == GAUGE_PARTITION && !restores_service(&sums, fix, judgement.level))
+        judgement.level = LEVEL_SAME;
+    /* A stalled leader is noticed by the requests that wait for it. Fewer of those are no gain. */
+    if (fix->traits & HURRIES_CLIENTS && !fix->second &&
+        (goal->gauge == GAUGE_LEADERLESS || goal->limit.of_failovers))
         judgement.level = LEVEL_SAME;
     /* If a cluster keeps losing its leader, other timers only change which runs end without one. */
     if (goal->harm == HARM_no_leader && fix->traits & TIMERS && judgement.level == LEVEL_LOWER &&

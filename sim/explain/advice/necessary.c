@@ -173,18 +173,36 @@ static bool is_harm_the_same_without(struct advice *advice, bool *kept, uint32_t
            !falls_by_a_tenth(advice->before.scores->amount, rest.scores->amount);
 }
 
-/* Returns true if the harm is an outage, and the variant shortens the clients' longest wait: by a
- * quarter on this seed, and noticeably on most of the others. */
-static bool shortens_wait(const struct advice *advice, const struct trial_variant *variant)
+/* Returns true if the variant lowers a length of its runs: by a quarter on this seed, and
+ * noticeably on most of the others. */
+static bool shortens(const struct advice *advice, const struct trial_variant *variant,
+                     uint64_t (*length_ns)(const struct score *))
 {
-    const uint32_t outages = HARM_BIT(long_outage) | HARM_BIT(client_outage);
     const struct score *before = advice->before.scores, *after = variant->scores;
     uint32_t shorter = 0;
     for (uint32_t i = 1; i < variant->tried; i++)
         shorter +=
-            after[i].decided && falls_by_a_tenth(before[i].client_wait_ns, after[i].client_wait_ns);
-    return harms_have(outages, advice->trials.goal.harm) && shorter * 2 >= variant->tried &&
-           after->decided && after->client_wait_ns < before->client_wait_ns / 4 * 3;
+            after[i].decided && falls_by_a_tenth(length_ns(&before[i]), length_ns(&after[i]));
+    return shorter * 2 >= variant->tried && after->decided &&
+           length_ns(after) < length_ns(before) / 4 * 3;
+}
+
+static uint64_t outage_ns(const struct score *score)
+{
+    return score->amount;
+}
+
+static uint64_t client_wait_ns(const struct score *score)
+{
+    return score->client_wait_ns;
+}
+
+/* Returns true if the harm is an outage, and the variant shortens it or the clients' wait. */
+static bool shortens_outage(const struct advice *advice, const struct trial_variant *variant)
+{
+    const uint32_t outages = HARM_BIT(long_outage) | HARM_BIT(client_outage);
+    return harms_have(outages, advice->trials.goal.harm) &&
+           (shortens(advice, variant, outage_ns) || shortens(advice, variant, client_wait_ns));
 }
 
 /* If each of several entries completes the cause, only removing them all can help. Proposes that if
@@ -262,22 +280,6 @@ static void find_faults_that_also_miss_limit(const struct explain *explain, stru
             strs_add(&advice->also_enough, name_as_cause(explain, advice, *others, ""));
 }
 
-/* Where no fault is necessary on most seeds or enough alone, names those without which the
- * explained seed no longer has its problem. */
-static void name_faults_of_this_seed(const struct explain *explain, struct advice *advice,
-                                     const struct left_out *others, uint32_t count, uint64_t budget)
-{
-    for (const struct left_out *one = others; one < others + count; one++) {
-        const struct score *score = one->variant.scores;
-        bool is_better = score->amount < advice->before.scores->amount ||
-                         (advice->trials.goal.harm != HARM_COUNT && !score->harms);
-        if (!score->decided || reproduces_problem(advice, score) || !is_better)
-            continue;
-        advice->needs_several = advice->needs_faults = false;
-        add_necessary_fault(explain, advice, one, budget);
-    }
-}
-
 /* Tests whether the harm disappears without any faults. */
 static void rerun_without_faults(struct advice *advice, bool any_fault)
 {
@@ -306,7 +308,6 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
     bool *aggravates = allocate(scenario->item_count, sizeof *aggravates); /* of `others` */
     const struct deed **others = allocate(scenario->item_count + 1, sizeof(const struct deed *));
     struct left_out *needed = allocate(scenario->item_count, sizeof *needed);
-    struct left_out *unneeded = allocate(scenario->item_count, sizeof *unneeded); /* `others` */
     uint32_t other_count = 0, needed_count = 0;
     const struct episode *outages; /* outages[0] is the startup election */
     measures_episodes(run->measures, &outages);
@@ -328,8 +329,7 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
             needed[needed_count++] = (struct left_out){fault, without};
         } else if (!is_setup_entry(entry) && fault->action != entry->action->as_repair) {
             kept[fault->item] = false;
-            aggravates[other_count] = shortens_wait(advice, &without);
-            unneeded[other_count] = (struct left_out){fault, without};
+            aggravates[other_count] = shortens_outage(advice, &without);
             others[other_count++] = fault;
         }
     }
@@ -355,9 +355,6 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
                 if (aggravates[i])
                     strs_add(&advice->aggravating, name_as_cause(explain, advice, others[i], ""));
     }
-    if (advice->needs_several && !advice->necessary.count)
-        name_faults_of_this_seed(explain, advice, unneeded, other_count, 2 * budget);
-    free(unneeded);
     free(aggravates);
     free(seen);
     free(kept);

@@ -480,7 +480,16 @@ static double excess_over_limit(const struct objective_answer *answer)
     return answer->value.known ? fabs(answer->value.number - answer->limit->number) : HUGE_VAL;
 }
 
-/* Returns true if the fix misses an objective by more than the unchanged scenario does. Stores that
+/* Returns true if the objective is missed only with the fix, or by a value that is a tenth worse.
+ * Any change of a scenario moves a value a little, because it changes the random numbers. */
+static bool is_objective_worse(const struct objective_answer *before,
+                               const struct objective_answer *after)
+{
+    double was = excess_over_limit(before), is = excess_over_limit(after);
+    return is > was && (was < 0 || is - was >= fabs(before->value.number) / 10);
+}
+
+/* Returns true if the fix makes an objective worse than in the unchanged scenario. Stores that
  * objective in fix->misses. Applies the fix to the user's original scenario. That fails if the fix
  * changes a client that exists only in advice->scenario, which is then used for both sides. */
 static bool worsens_objective(struct search *search, struct fix *fix)
@@ -501,14 +510,17 @@ static bool worsens_objective(struct search *search, struct fix *fix)
     if (!before->count)
         *before = sample_objectives(search, base);
     const struct objective_answers answers = sample_objectives(search, &changed);
+    const struct objective_answers own = run_objectives(search->explain->run);
     for (uint32_t i = 0; i < answers.count && !fix->misses; i++) {
         const struct objective_answer *after = &answers.items[i];
-        if (excess_over_limit(after) > excess_over_limit(&before->items[i]))
+        if (is_objective_worse(&before->items[i], after))
             fix->misses = str("%s (%s)", objective_name_text(after), after->value_text);
         else if (excess_over_limit(after) >= 0 && limit->is_objective && i == limit->position)
             fix->misses_limit_elsewhere = true;
         else if (excess_over_limit(after) >= 0)
-            strs_add(&fix->still_misses, objective_name_text(after));
+            strs_add(&fix->still_misses,
+                     JOIN(" ", objective_name_text(after),
+                          IF(excess_over_limit(&own.items[i]) < 0, "in some runs")));
     }
     scenario_close(&changed);
     return fix->misses;

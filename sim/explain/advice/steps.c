@@ -78,15 +78,19 @@ static void append_node_action_to_timeline(const struct fixes *fixes, struct fix
         str("\"do\": \"%s\", \"node\": \"%s\"", action, fixes->scenario->nodes[node].name));
 }
 
+/* Returns true if the entry's target, such as "leader", may mean other nodes on another seed. */
+static bool has_role_as_target(const struct item *entry)
+{
+    return entry->subject && entry->subject->count && entry->subject->items[0].kind != TARGET_NODES;
+}
+
 /* Replaces a target such as "leader" in the fault's timeline entry with the nodes that it hit in
  * this run. The fix adds a step for one of these nodes by name, so the fault must hit that node on
  * every seed. */
 static void pin_fault_to_nodes_hit(const struct fixes *fixes, struct fix *fix,
                                    const struct deed *fault)
 {
-    const struct targets *targets = timeline_entry_of(fixes, fault)->subject;
-    if (raft_set_count(&fault->hit) && targets && targets->count &&
-        targets->items[0].kind != TARGET_NODES)
+    if (raft_set_count(&fault->hit) && has_role_as_target(timeline_entry_of(fixes, fault)))
         fix_set(fix, "%s.node=%s", entry_path_of(fixes, fault),
                 node_list_json(fixes->scenario, &fault->hit));
 }
@@ -853,10 +857,27 @@ static struct fix *add_reaction(struct fixes *fixes, const struct fix_kind *kind
                                 const struct deed *fault, uint64_t at_ns)
 {
     struct fix *fix = fix_add(fixes, kind);
-    pin_fault_to_nodes_hit(fixes, fix, fault);
     fix->ends_now = (fixes->goal->harm != HARM_COUNT || fixes->goal->gauge == GAUGE_LIMIT) &&
                     has_outage_begun(fixes, fault, at_ns);
     return fix;
+}
+
+/* Returns the JSON target that means the fault's faulty_node on every seed. Pinning the fault to
+ * this run's node would not do: on other seeds it would then spare the leader, and seem harmless.
+ */
+static const char *faulty_node_target(const struct fixes *fixes, const struct deed *fault)
+{
+    const struct item *entry = timeline_entry_of(fixes, fault);
+    bool is_subject = raft_set_count(&fault->hit) == 1 || raft_set_count(&fault->from) == 1;
+    cJSON *target = cJSON_CreateString(has_role_as_target(entry) && is_subject &&
+                                               !fault->side_count && !entry->turns
+                                           ? str("same-as:%s", entry->id)
+                                           : fixes->scenario->nodes[faulty_node(fault)].name);
+    char *text = json_text(target);
+    const char *quoted = str("%s", text);
+    free(text);
+    cJSON_Delete(target);
+    return quoted;
 }
 
 /* Proposes three ways to take a faulty node out of service, gentlest first. A node that is slow or
@@ -880,16 +901,25 @@ static void propose_relieving_faulty_node(struct fixes *fixes, const struct deed
         raft_set_remove(&others, id);
         fix->does = str("Move leadership away from the faulty node, %s (tried %s)", name, when);
         set_operator_command(fix, real_system_commands(fixes).hand_over);
+        const struct item *entry = timeline_entry_of(fixes, fault);
+        bool hits_any_leader = !scenario->elector && has_role_as_target(entry) &&
+                               entry->subject->items[0].kind == TARGET_LEADER &&
+                               leader_at(fixes, fault->began_ns) == id;
+        if (!hits_any_leader)
+            pin_fault_to_nodes_hit(fixes, fix, fault);
         if (scenario->elector)
             demote_broker(fixes, fix, id, at_ns);
         else
             append_timeline_entry(
                 fixes, fix, at_ns,
-                str("\"do\": \"transfer\", \"to\": %s", node_list_json(scenario, &others)));
+                str("\"do\": \"transfer\", \"to\": %s",
+                    hits_any_leader ? "\"follower\"" : node_list_json(scenario, &others)));
     }
     for (int kills = 0; kills < 2; kills++) {
         struct fix *fix = add_reaction(fixes, &stopped, fault, at_ns);
-        append_node_action_to_timeline(fixes, fix, at_ns, kills ? "crash" : "stop", id);
+        append_timeline_entry(fixes, fix, at_ns,
+                              str("\"do\": \"%s\", \"node\": %s", kills ? "crash" : "stop",
+                                  faulty_node_target(fixes, fault)));
         fix->does =
             str("Stop the faulty node, %s, with %s (tried %s): the rest of the cluster then "
                 "carries on",

@@ -13,6 +13,15 @@ static bool is_kafka(const struct scenario *scenario)
     return scenario->elector == &elector_kraft;
 }
 
+/* Returns the missed limit on waits that is the subject, or 0. */
+static uint64_t wait_limit_ns(const struct fixes *fixes)
+{
+    const struct missed_limit *limit = &fixes->goal->limit;
+    return limit->is_time && !limit->of_failovers
+               ? (uint64_t)(limit->bound->number * (double)NS_PER_MS)
+               : 0;
+}
+
 /* ---- the controller and the ISR ---- */
 
 #define ELECTOR(member) offsetof(struct elector_options, member)
@@ -62,14 +71,24 @@ static const struct time_row {
       .price = "acknowledgements wait longer for a follower that hangs"}},
 };
 
+static void propose_broker_timer(struct fixes *fixes, const struct time_row *row, uint64_t ns)
+{
+    if (ns >= NS_PER_MS)
+        fix_set(fix_add(fixes, &row->kind), "elector.%s=%s", row->key, duration_write(ns).text);
+}
+
+/* For a missed limit on waits, also tries half of that limit as the replica lag time: a leader
+ * notices a lagging follower up to half of that time late. */
 static void propose_broker_timer_changes(struct fixes *fixes)
 {
+    uint64_t timely_ns = wait_limit_ns(fixes) / 2 / NS_PER_S * NS_PER_S;
     for (const struct time_row *row = times; row < times + countof(times); row++) {
         uint64_t ns;
         memcpy(&ns, (const char *)&fixes->scenario->elector_options + row->offset, sizeof ns);
         ns = round_near(ns * row->by / row->of, 2);
-        if (ns >= NS_PER_MS)
-            fix_set(fix_add(fixes, &row->kind), "elector.%s=%s", row->key, duration_write(ns).text);
+        propose_broker_timer(fixes, row, ns);
+        if (row->offset == ELECTOR(lag_ns) && row->by < row->of && timely_ns < ns)
+            propose_broker_timer(fixes, row, timely_ns);
     }
 }
 
@@ -313,7 +332,7 @@ static uint64_t measured_failover_ns(const struct fixes *fixes)
 static void propose_client_timeout(struct fixes *fixes, bool longer, uint64_t seconds)
 {
     static const struct fix_kind kinds[] = {
-        {EFFORT_NUMBER, 0,
+        {EFFORT_NUMBER, HURRIES_CLIENTS,
          "Shorten the clients' request timeout: clients then look for the new leader sooner",
          "the clients' long request timeout", "a slow server may receive duplicate requests"},
         {EFFORT_NUMBER, 0,
@@ -375,9 +394,7 @@ void propose_client_fixes(struct fixes *fixes)
     if (is_kafka(scenario))
         fix->own = "acks = all for the producer";
     /* The mildest change is a timeout that expires just in time for a missed limit on waits. */
-    const struct missed_limit *limit = &fixes->goal->limit;
-    uint64_t timely_seconds =
-        limit->is_time && !limit->of_failovers ? (uint64_t)(limit->bound->number * 0.8 / 1000) : 0;
+    uint64_t timely_seconds = wait_limit_ns(fixes) / 5 * 4 / NS_PER_S;
     if (timely_seconds)
         propose_client_timeout(fixes, false, timely_seconds);
     /* With half a failover, a client has left the old leader when the new one is ready. With two
@@ -385,8 +402,11 @@ void propose_client_fixes(struct fixes *fixes)
     uint64_t failover_ns = measured_failover_ns(fixes);
     uint64_t patient_seconds = 2 * failover_ns / NS_PER_S + 1;
     propose_client_timeout(fixes, false, max_u64(failover_ns / 2 / NS_PER_S, 1));
-    if (scenario->elector)
+    if (scenario->elector) {
+        /* A producer that gives up before the failover dials the dead leader again. */
+        propose_client_timeout(fixes, false, failover_ns / NS_PER_S + 1);
         propose_client_timeout(fixes, false, patient_seconds);
+    }
     propose_client_timeout(fixes, true, patient_seconds);
     propose_larger_producer_buffers(fixes);
 }

@@ -82,8 +82,7 @@ const char *necessary_causes_text(const struct advice *advice)
            "that this run does not show."),
         IF(advice->subject == ADVISED_FAULT_FREE, "%s.", fault_free_run_text(advice)),
         causes_text(advice),
-        IF(advice->aggravating.count, "The clients' longest wait was made longer by %s.",
-           strs_and(advice->aggravating)),
+        IF(advice->aggravating.count, "It was made worse by %s.", strs_and(advice->aggravating)),
         IF(advice->also_enough.count, "%s would %salso miss the limit alone.",
            str_capital(strs_and(advice->also_enough)), IF(advice->also_enough.count > 1, "each ")));
 }
@@ -154,11 +153,20 @@ static bool ends_in_outage(const struct goal *goal, const struct score *score)
            amount_is_time(goal);
 }
 
+/* Says how many of the run's lost writes are intact, if they are the quantity to reduce. */
+static const char *offline_note(const struct goal *goal, const struct score *score)
+{
+    uint64_t offline = score->lost - score->destroyed;
+    return IF(offline && goal->harm == HARM_data_lost && goal->gauge == GAUGE_COUNT,
+              " (%s only on nodes that stay down)", score->destroyed ? str_count(offline) : "all");
+}
+
 /* Returns the run's value of the quantity that advice tries to reduce: a duration or a count. */
 static const char *quantity_to_reduce_text(const struct goal *goal, const struct score *score)
 {
-    return str("%s%s", IF(ends_in_outage(goal, score), "at least "),
-               figure_text(goal, &score->reading, problem_size_to_show(goal, score)));
+    return str("%s%s%s", IF(ends_in_outage(goal, score), "at least "),
+               figure_text(goal, &score->reading, problem_size_to_show(goal, score)),
+               offline_note(goal, score));
 }
 
 /* Returns true if the fix helps but the reported time would not show it: the run no longer ends in
@@ -308,21 +316,19 @@ static bool lengthens_wait(const struct advice *advice, const struct fix *fix)
     return wait_ns > NS_PER_S && falls_by_a_tenth(wait_ns, advice->before.scores->client_wait_ns);
 }
 
-/* Returns true if the clients' wait in this run is the best measure of the fix's gain. It is not
- * if the outage hit something that no client used. */
+/* Returns true if the fix's gain in this run is the clients' shorter wait: the subject's figures
+ * would only repeat those of the wait. */
 static bool is_gain_a_shorter_wait(const struct advice *advice, const struct fix *fix)
 {
-    const uint32_t of_service = HARM_BIT(partitions_down) | HARM_BIT(clients_unserved) |
-                                HARM_BIT(client_outage) | HARM_BIT(not_survived);
     const struct goal *goal = &advice->trials.goal;
-    return goal->gauge != GAUGE_LIMIT &&
-           (goal->gauge == GAUGE_WAIT || goal->gauge == GAUGE_PARTITION ||
-            harms_have(of_service, goal->harm)) &&
-           !ends_without_service(fix->variant.scores) &&
-           !falls_by_a_tenth(problem_size_to_show(goal, advice->before.scores),
-                             advice->before.scores->client_wait_ns) &&
-           falls_by_a_tenth(advice->before.scores->client_wait_ns,
-                            fix->variant.scores->client_wait_ns);
+    const struct score *after = fix->variant.scores;
+    const struct score before = comparable_baseline(goal, advice->before.scores, after);
+    return goal->gauge != GAUGE_LIMIT && amount_is_time(goal) && !ends_without_service(after) &&
+           falls_by_a_tenth(before.client_wait_ns, after->client_wait_ns) &&
+           (goal_shows_wait(goal) ||
+            (problem_size_to_show(goal, &before) == before.client_wait_ns &&
+             problem_size_to_show(goal, after) == after->client_wait_ns)) &&
+           !falls_by_a_tenth(problem_size_to_show(goal, &before), before.client_wait_ns);
 }
 
 /* Compares the clients' wait without and with the fix, if the difference matters. The other seeds
@@ -567,8 +573,8 @@ static const char *added_harm_text(const struct fix *fix)
 static const char *objection_text(const struct fix *fix)
 {
     if (fix->misses)
-        return str("But it misses the %s %s%s.", fix->misses_check ? "check" : "objective",
-                   fix->misses, IF(!fix->misses_check, ", judged over several seeds"));
+        return str("But %s misses the %s %s.", fix->misses_check ? "it" : "across several seeds it",
+                   fix->misses_check ? "check" : "objective", fix->misses);
     if (fix->loss)
         return str("But across all seeds the result is worse: %s.", fix->loss);
     if (adds_harm_to_routine(fix))
@@ -650,7 +656,7 @@ static const struct fix_kind *add_tempting_fixes(const struct explain *explain,
         bool steadies = fix->lengthens && before->changes >= 2 && !fix->variant.scores->changes;
         if (fix->helps && fix->lengthens)
             return NULL;
-        if (fix->helps || repeats_trade_off(shown, fix) ||
+        if (fix->helps || fix->traits & HINDSIGHT || repeats_trade_off(shown, fix) ||
             !(fix->loss || fix->fatal_zone || (gains && (trades || judgement->single_voter)) ||
               (steadies && judgement->level == LEVEL_SAME)))
             continue;
@@ -670,6 +676,8 @@ static bool add_essential_trade_offs(const struct explain *explain, const struct
     uint32_t count = lines->count;
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
+        if (fix->traits & HINDSIGHT)
+            continue;
         bool is_new = !repeats_trade_off(shown, fix);
         if ((is_essential_trade_off(advice, fix) && (is_new || !fix->second)) ||
             (conflict && fix->misses && is_new))
@@ -716,8 +724,8 @@ static bool may_help(const struct advice *advice, const struct fix *fix)
             !fix->variant.scores[0].missed);
 }
 
-/* Appends a line that lists the fixes that did not help. Leaves out fixes of the kind `traded`,
- * which already have their own line. */
+/* Appends a line that lists the fixes that did not help, with the values that were tried. Leaves
+ * out fixes of the kind `traded`, which already have their own line. */
 static void list_unhelpful_fixes(const struct advice *advice, const struct fix_kind *traded,
                                  struct lines *lines)
 {
@@ -729,7 +737,7 @@ static void list_unhelpful_fixes(const struct advice *advice, const struct fix_k
             skip |= is_same_kind_of_fix(&advice->fixes.items[k], fix);
         if (skip)
             continue;
-        const char *does = fix->assumes_plan ? fix->summary : fix_instruction(fix);
+        const char *does = fix->assumes_plan ? fix->summary : instruction_text(advice, fix);
         strs_add(&tried, str("%c%s", tolower((unsigned char)*does), does + 1));
     }
     if (tried.count)
@@ -754,10 +762,11 @@ static bool warn_of_rare_delays(const struct advice *advice, struct lines *lines
 }
 
 /* Describes a run whose failovers were normal. `any` says whether fixes follow. */
-static const char *no_harm_text(const struct advice *advice, bool any)
+static const char *no_harm_text(const struct run *run, const struct advice *advice, bool any)
 {
     uint32_t losses = advice->before.scores[0].losses;
-    return str("This run had no harm%s. %s",
+    return str("This run had no harm%s%s. %s",
+               IF(run->account.excused, " beyond what the scenario allows"),
                IF(losses > 1, ", but the cluster lost its leader %s", str_counted(losses, "time")),
                any ? "These changes would make its impact smaller still."
                    : "raftsim found no change to advise.");
@@ -887,7 +896,7 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
     const struct fix_kind *safer = any ? NULL : suggest_risk_reducing_action(advice, &lines);
     bool brief = is_brief(explain) && (any || advice->is_ordinary_failover);
     if (advice->is_ordinary_failover && !warn_of_rare_delays(advice, &lines) && !warned) {
-        lines_add(&lines, any ? "ordinary" : "nothing", no_harm_text(advice, any));
+        lines_add(&lines, any ? "ordinary" : "nothing", no_harm_text(explain->run, advice, any));
         if (!any && system_can_set_election_timeout(advice->scenario.preset))
             lines_add_hint(&lines,
                            "Run `raftsim tune` to check whether shorter timeouts are safe.");
@@ -905,13 +914,13 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
                       str_counted(advice->objective_seeds, "seed")));
     if (advice->is_ordinary_failover)
         add_simulation_limits_line(explain, &lines);
-    if (!brief)
-        list_unhelpful_fixes(
-            advice, safer ? safer : add_tempting_fixes(explain, advice, &shown, &lines), &lines);
-    else if (advice->trials.goal.harm == HARM_data_lost)
-        add_tempting_fixes(explain, advice, &shown, &lines);
-    if (!is_brief(explain))
+    const struct fix_kind *listed = safer;
+    if (brief ? advice->trials.goal.harm == HARM_data_lost : !safer)
+        listed = add_tempting_fixes(explain, advice, &shown, &lines);
+    if (!is_brief(explain)) {
+        list_unhelpful_fixes(advice, listed, &lines);
         list_preventions(explain, advice, &lines);
+    }
     if (advice->why_not_shorter)
         lines_add(&lines, "not tried",
                   str("%s %s",

@@ -262,10 +262,14 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
                    : 0;
     case GAUGE_LENGTH: {
         const struct harm_sign sign = harm_detect(goal->harm, &original_limits);
+        if (goal->harm == HARM_not_survived)
+            return max_u64(sign.count
+                               ? sign.length_ns
+                               : longest_fault_wait_like(&original_limits, goal->sign_subject),
+                           run->yardstick.hidden.longest_ns);
         /* The size of client-outage includes the cold start, and omits waits below a second. */
         uint64_t ordinary_ns = goal->harm == HARM_client_outage ? score->wait_ns : sign.size_ns;
-        uint64_t hidden_ns = goal->harm == HARM_not_survived ? run->yardstick.hidden.longest_ns : 0;
-        return max_u64(sign.count ? sign.length_ns : ordinary_ns, hidden_ns);
+        return sign.count ? sign.length_ns : ordinary_ns;
     }
     case GAUGE_PARTITION:
         return longest_partition_downtime_ns(run, goal);
@@ -393,10 +397,11 @@ static struct goal goal_of_harm(const struct run *run, enum harm_id harm, enum g
                          goal.harm == HARM_long_outage
                    : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
     goal.shows_catch_up = goal.harm == HARM_followers_behind && longest_catch_up_ns(run, &goal);
+    goal.sign_subject = harm == HARM_COUNT ? 0 : run->account.signs[harm].subject;
     goal.of_partitions = measures_of_topics(run->measures);
     goal.of_controller = has_controller(run);
     goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
-    if (goal.harm == HARM_long_outage && run->account.signs[goal.harm].subject)
+    if (goal.harm == HARM_long_outage && goal.sign_subject)
         goal.gauge = GAUGE_PARTITION;
     if (is_partition_churn(goal.harm, &run->account.signs[HARM_term_churn]))
         goal.gauge = GAUGE_COUNT;
@@ -467,6 +472,11 @@ const char *goal_quantity_label(const struct goal *goal)
     return noun ? str_capital(noun) : goal_quantity_name(goal);
 }
 
+bool goal_shows_wait(const struct goal *goal)
+{
+    return shown_gauge(goal) == GAUGE_WAIT;
+}
+
 bool amount_is_time(const struct goal *goal)
 {
     if (goal->gauge == GAUGE_LIMIT)
@@ -480,5 +490,5 @@ uint64_t problem_size_to_show(const struct goal *goal, const struct score *score
         return score->leaderless_ns;
     if (goal->shows_catch_up)
         return score->catch_up_ns;
-    return shown_gauge(goal) == GAUGE_WAIT ? reported_wait_ns(score) : score->amount;
+    return goal_shows_wait(goal) ? reported_wait_ns(score) : score->amount;
 }

@@ -20,6 +20,7 @@ struct goal {
     bool of_controller;        /* the Raft leader is the controller of those topics */
     bool shows_catch_up;       /* lagging followers are shown as the time spent on snapshots */
     struct missed_limit limit; /* only for GAUGE_LIMIT */
+    uint32_t sign_subject;     /* harm_sign.subject of the harm in the explained run */
     /* The extra time of the explained run. Every score counts an outage that never ends until this
      * long after the duration, so that a run which stops waiting sooner does not look better. */
     uint64_t extra_ns;
@@ -115,6 +116,8 @@ static inline bool is_clear_gain(const struct score *before, const struct score 
  * score->amount. For an outage that lasts to the end of the run, score->amount is only a count,
  * such as of offline partitions, so the outage's duration is returned instead. */
 uint64_t problem_size_to_show(const struct goal *goal, const struct score *score);
+/* Returns true if that size is the longest wait for service. */
+bool goal_shows_wait(const struct goal *goal);
 /* Returns true if the quantity that advice tries to reduce is shown as a time in ns, and false if
  * it is shown as a count, such as of Kafka records, followers or terms. */
 bool amount_is_time(const struct goal *goal);

@@ -71,6 +71,10 @@ uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id);
  * stores that number as its `subject`, to say who was affected. */
 uint32_t encode_client_or_partition(struct flow_id id);
 struct flow_id decode_client_or_partition(uint32_t encoded);
+/* Returns the run's longest wait for a fault to end, even if it is no harm, of the kind that a sign
+ * of not-survived with this `subject` reports: without a quorum, behind a stuck leader, and so on.
+ */
+uint64_t longest_fault_wait_like(const struct harm_view *view, uint32_t subject);
 /* Returns true if this outage alone amounts to the harm not-survived. */
 bool is_outage_not_survived(const struct harm_view *view, struct outage_index *outages,
                             const struct outage *outage);

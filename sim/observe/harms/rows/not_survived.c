@@ -15,10 +15,18 @@
  * a client or partition as packed by encode_client_or_partition. */
 enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, REQUESTS_STUCK, NO_RECOVERY, REASONS };
 
-/* Stores this outage in `result` if it exceeds the limit and is the longest so far. */
-static void keep_longest_over_limit(struct harm_sign *result, enum reason reason, uint32_t who,
+/* The waits of the outages that have been checked so far. */
+struct fault_waits {
+    struct harm_sign sign;        /* the longest one that exceeds its limit */
+    uint64_t longest_ns[REASONS]; /* the longest for each reason, whatever its limit */
+};
+
+/* Stores this outage in waits->sign if it exceeds the limit and is the longest so far. */
+static void keep_longest_over_limit(struct fault_waits *waits, enum reason reason, uint32_t who,
                                     uint64_t length_ns, uint64_t limit_ns)
 {
+    struct harm_sign *result = &waits->sign;
+    waits->longest_ns[reason] = max_u64(waits->longest_ns[reason], length_ns);
     result->size_ns = max_u64(result->size_ns, length_ns);
     bool better_reason = reason == TOO_FEW_REPLICAS && result->subject % REASONS == REQUESTS_STUCK;
     if (length_ns > limit_ns &&
@@ -179,7 +187,7 @@ static uint64_t time_to_notice_ns(const struct harm_view *view, bool of_partitio
 
 /* Checks an outage of the Raft leader for a missing quorum or a hung leader. */
 static void check_leader_outage(const struct harm_view *view, const struct outage *outage,
-                                struct harm_sign *result)
+                                struct fault_waits *waits)
 {
     const struct cluster_state *cluster = view->cluster;
     const struct episode *election = outage->election;
@@ -191,6 +199,7 @@ static void check_leader_outage(const struct harm_view *view, const struct outag
     /* No fault caused the wait until a quorum had started. */
     if (outage->cold_start)
         without_ns -= has_fault ? min_u64(without_ns, quorum_start_ns(view)) : without_ns;
+    waits->longest_ns[NO_QUORUM] = max_u64(waits->longest_ns[NO_QUORUM], without_ns);
     /* If the quorum was missing for no longer than the limit, check instead whether its voters
      * were unable to work, for example because their disks hung. Before the run's first fault,
      * the limit is IMPAIRED_MAX_NS, because a slow disk write can look like a lost node. */
@@ -198,19 +207,19 @@ static void check_leader_outage(const struct harm_view *view, const struct outag
         without_ns = quorum_impaired_ns(cluster, time, election->item);
     bool unchallenged = election->item && (!election->campaigns || outage->ending != ENDED_RESUMED);
     if (without_ns > NO_FAILOVER_MAX_NS)
-        keep_longest_over_limit(result, NO_QUORUM, 0, without_ns, NO_FAILOVER_MAX_NS);
+        keep_longest_over_limit(waits, NO_QUORUM, 0, without_ns, NO_FAILOVER_MAX_NS);
     else
         keep_longest_over_limit(
-            result, LEADER_STUCK, election->lost, leader_stuck_ns(cluster, election, time),
+            waits, LEADER_STUCK, election->lost, leader_stuck_ns(cluster, election, time),
             unchallenged ? time_to_notice_ns(view, false) : time_to_replace_ns(view, false));
 }
 
 static void check_partition_leader(const struct harm_view *view, const struct outage *outage,
-                                   struct harm_sign *result)
+                                   struct fault_waits *waits)
 {
     /* If too few replicas are left as well, check_partition_outage gives that better reason. */
     if (outage->ending != ENDED_NEVER)
-        keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(outage->who),
+        keep_longest_over_limit(waits, REQUESTS_STUCK, encode_client_or_partition(outage->who),
                                 outage_stuck_until_ns(outage) - outage->from_ns,
                                 time_to_notice_ns(view, true));
 }
@@ -234,92 +243,103 @@ static bool awaits_first_start(const struct cluster_state *cluster, const struct
 /* Checks a partition's outage for too few replicas, or for a stall that lasted as long as a fault.
  */
 static void check_partition_outage(const struct harm_view *view, const struct outage *outage,
-                                   struct harm_sign *result)
+                                   struct fault_waits *waits)
 {
     uint32_t who = encode_client_or_partition(outage->who);
-    keep_longest_over_limit(result, TOO_FEW_REPLICAS, who,
+    keep_longest_over_limit(waits, TOO_FEW_REPLICAS, who,
                             stopwatch_ns(&outage->gap->too_few, outage->to_ns), NO_FAILOVER_MAX_NS);
     /* Stalls of the offsets topic are reported as waits of the consumers. */
     if (outage->ending == ENDED_RESUMED && outage->subject == OUTAGE_OF_WRITES)
-        keep_longest_over_limit(result, REQUESTS_STUCK, who, outage->to_ns - outage->gap->from_ns,
+        keep_longest_over_limit(waits, REQUESTS_STUCK, who, outage->to_ns - outage->gap->from_ns,
                                 time_to_replace_ns(view, true));
 }
 
 /* Checks for a client's wait that no leader outage explains, such as on a stalled state machine. */
 static void check_client_stall(const struct harm_view *view, struct outage_index *outages,
-                               const struct outage *outage, struct harm_sign *result)
+                               const struct outage *outage, struct fault_waits *waits)
 {
     const struct interval time = {outage->from_ns, outage->to_ns};
     uint64_t limit_ns = time_to_notice_ns(view, flow_topic(view->measures, outage->who));
     uint64_t faulty_ns = ended_fault_overlap_ns(view->cluster, time, 0);
     if (faulty_ns > limit_ns &&
         faulty_ns > limit_ns + wait_explained_ns(view, outages, outage->wait))
-        keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(outage->who),
+        keep_longest_over_limit(waits, REQUESTS_STUCK, encode_client_or_partition(outage->who),
                                 outage_length_ns(outage), limit_ns);
 }
 
 /* No timeout, however long, excuses an outage that lasted until a repair. */
 static void check_until_repaired(const struct harm_view *view, const struct outage *outage,
-                                 struct harm_sign *result)
+                                 struct fault_waits *waits)
 {
     if (outage->subject < OUTAGE_OF_COORDINATOR && outage_repaired_ns(view->measures, outage))
-        keep_longest_over_limit(result, NO_RECOVERY, 0, outage_length_ns(outage),
+        keep_longest_over_limit(waits, NO_RECOVERY, 0, outage_length_ns(outage),
                                 NO_FAILOVER_MAX_NS);
 }
 
-/* Stores the outage in `result` if it was not survived, and is the longest such outage so far. */
+/* Stores the outage in `waits` if it was not survived, and is the longest such outage so far. */
 static void check_outage(const struct harm_view *view, struct outage_index *outages,
-                         const struct outage *outage, struct harm_sign *result)
+                         const struct outage *outage, struct fault_waits *waits)
 {
     if (outage->subject == OUTAGE_OF_LEADER)
-        check_leader_outage(view, outage, result);
+        check_leader_outage(view, outage, waits);
     else if (outage->subject == OUTAGE_OF_CLIENT)
-        check_client_stall(view, outages, outage, result);
+        check_client_stall(view, outages, outage, waits);
     else if (outage->subject == OUTAGE_OF_PARTITION)
-        check_partition_leader(view, outage, result);
+        check_partition_leader(view, outage, waits);
     else if (!awaits_first_start(view->cluster, outage))
-        check_partition_outage(view, outage, result);
-    if (!result->count)
-        check_until_repaired(view, outage, result);
+        check_partition_outage(view, outage, waits);
+    if (!waits->sign.count)
+        check_until_repaired(view, outage, waits);
 }
 
 bool is_outage_not_survived(const struct harm_view *view, struct outage_index *outages,
                             const struct outage *outage)
 {
-    struct harm_sign result = {0};
+    struct fault_waits waits = {0};
     if (outage_length_ns(outage) > NO_FAILOVER_MAX_NS)
-        check_outage(view, outages, outage, &result);
-    return result.count > 0;
+        check_outage(view, outages, outage, &waits);
+    return waits.sign.count > 0;
+}
+
+uint64_t longest_fault_wait_like(const struct harm_view *view, uint32_t subject)
+{
+    struct fault_waits waits = {0};
+    struct outage_index outages = {.measures = view->measures};
+    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_ALL, &one);)
+        check_outage(view, &outages, &one, &waits);
+    outage_index_close(&outages);
+    return waits.longest_ns[subject % REASONS];
 }
 
 /* Returns the longest outage in which the cluster, a partition or a client waited too long for a
  * fault to end instead of failing over. */
 static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
 {
-    struct harm_sign result = {0};
+    struct fault_waits waits = {0};
+    struct harm_sign *result = &waits.sign;
     struct outage_index outages = {.measures = view->measures};
     /* The size is the largest total of any subject. Overlapping outages count once. */
     uint64_t total_ns[OUTAGE_SUBJECTS] = {0}, counted_to_ns[OUTAGE_SUBJECTS] = {0}, size_ns = 0;
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_ALL, &one);) {
         if (outage_length_ns(&one) <= NO_FAILOVER_MAX_NS)
             continue;
-        result.size_ns = 0;
-        check_outage(view, &outages, &one, &result);
-        if (result.count && !result.ended_ns) { /* this outage is the longest so far */
-            result.began_ns = one.from_ns;
-            result.ended_ns = one.to_ns;
+        result->size_ns = 0;
+        check_outage(view, &outages, &one, &waits);
+        if (result->count && !result->ended_ns) { /* this outage is the longest so far */
+            result->began_ns = one.from_ns;
+            result->ended_ns = one.to_ns;
         }
-        if (one.ending == ENDED_NEVER || !result.size_ns)
+        if (one.ending == ENDED_NEVER || !result->size_ns)
             continue;
         uint64_t *counted_ns = &counted_to_ns[one.subject];
         total_ns[one.subject] +=
-            min_u64(result.size_ns, one.to_ns - min_u64(*counted_ns, one.to_ns));
+            min_u64(result->size_ns, one.to_ns - min_u64(*counted_ns, one.to_ns));
         *counted_ns = max_u64(*counted_ns, one.to_ns);
-        size_ns = max_u64(size_ns, max_u64(result.size_ns, total_ns[one.subject]));
+        size_ns = max_u64(size_ns, max_u64(result->size_ns, total_ns[one.subject]));
     }
     outage_index_close(&outages);
-    result.size_ns = size_ns;
-    return result;
+    result->size_ns = size_ns;
+    return *result;
 }
 
 bool find_flow_not_survived(const struct harm_sign *sign, struct flow_id *who)
