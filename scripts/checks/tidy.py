@@ -58,8 +58,8 @@ REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/l
     sim/cli/junit_times.c sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/live/compare sim/wasi/workers.c"""
 # These search SVG, escape codes, paths, JSON, settings, flags or stack traces.
 PARSERS = """sim/show/document.c sim/show/output_name.c sim/show/system.c sim/show/folder/writer.c sim/show/gnuplot/draw.c
-    sim/show/gnuplot/web.c sim/study/baseline/faults.c sim/study/baseline/upgrade.c sim/study/compare/parameter.c
-    sim/study/report/cache.c sim/study/report/source.c sim/study/starter/rows.c sim/study/starter/write.c
+    sim/show/gnuplot/web.c sim/study/baseline/upgrade.c sim/study/compare/parameter.c
+    sim/study/report/cache.c sim/study/report/source.c sim/study/starter/rows.c
     sim/study/suite/cause.c sim/study/suite/find.c
     sim/explain/page/picture/offers.c sim/explain/advice/fix.c sim/explain/advice/routine.c
     sim/explain/advice/search.c sim/explain/advice/steps.c sim/explain/advice/words.c sim/explain/advice/written.c"""

@@ -168,6 +168,7 @@ void child_last_output(const struct child *child, bool exits, struct last_output
         done += size > 0 ? (size_t)size : 0;
     }
     last_output_set(output, sent ? tail : "");
+    output->has_exited = exits;
 }
 
 void child_kill(struct child *child)

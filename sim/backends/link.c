@@ -82,7 +82,7 @@ static bool read_answer_line(const struct program_link *link, struct answer_line
             continue;
         if (size <= 0) {
             link->lease->ended = true;
-            return refuse(error, LINK_PROGRAM_ENDED);
+            return refuse(error, "ended without an answer");
         }
         line->size += (size_t)size;
         const char *end = memchr(at, '\n', (size_t)size);

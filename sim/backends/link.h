@@ -8,9 +8,6 @@
 #include "sim/backends/child.h"
 #include "sim/base/text.h"
 
-/* The error for a program that has exited, as opposed to one that hangs or answers wrongly. */
-#define LINK_PROGRAM_ENDED "ended without an answer"
-
 /* The pipes to a running instance of a user's program. {0} means that none is running. */
 struct program_link {
     struct child child;

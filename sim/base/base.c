@@ -15,6 +15,7 @@ bool refuse(struct error *error, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
+    error->path_at = error->reason_at = 0;
     escape_into(shown, sizeof shown, sentence);
     if (strlen(shown) >= sizeof error->text) {
         /* A long sentence ends at a word. A very long word ends between two characters. */

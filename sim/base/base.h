@@ -33,6 +33,8 @@ static inline uint64_t max_u64(uint64_t a, uint64_t b)
 /* Why a person's request was refused: one sentence, made where it was found. */
 struct error {
     char text[480];
+    /* Where the key's path and the reason begin in `text`. Both are 0 if it names no place. */
+    uint16_t path_at, reason_at;
 };
 
 /* Writes the sentence, on one line and without control characters, whatever it quotes. Returns

@@ -48,6 +48,7 @@ struct field {
     bool required;
     const char *help;           /* with its unit */
     const char *example;        /* Errors show this JSON value as an example. It may be NULL. */
+    const char *omitted;        /* FIELD_TARGETS: "all" or "leader" if that is the default */
     const char *const *choices; /* FIELD_CHOICE; NULL ends the list */
     uint64_t low, high;         /* FIELD_COUNT; high 0: 2^53 - 1. FIELD_INTEGER: -low .. high,
                                  * where low 0 is the same as high */

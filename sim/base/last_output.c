@@ -13,6 +13,7 @@ void last_output_set(struct last_output *output, const char *raw)
 {
     size_t used = 0, count = 0;
     output->text[0] = '\0';
+    output->has_exited = false;
     for (size_t end = strlen(raw), begin; end > 0 && count < LINES_MAX; end = begin - (begin > 0)) {
         char line[2 * LINE_SIZE], shown[LINE_SIZE];
         for (begin = end; begin > 0 && raw[begin - 1] != '\n';)

@@ -437,7 +437,7 @@ static cJSON *scenario_rows(void)
     struct paths paths = {0}, misnamed = {0};
     char *place = scenario_folder();
     if (place)
-        list_folder_scenarios(place, NULL, &paths, &misnamed, &(struct error){""});
+        list_folder_scenarios(place, NULL, &paths, &misnamed, &(struct error){0});
     free(place);
     paths_close(&misnamed);
     stable_sort((void *)paths.items, paths.count, sizeof *paths.items, by_name);

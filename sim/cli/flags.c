@@ -209,7 +209,7 @@ static void note_replaced(const struct given_flags *given)
 static enum flags_end take_one(const struct command *command, const struct flag *flag, void *into,
                                struct given_flags *given)
 {
-    struct error error = {{0}};
+    struct error error = {0};
     if (flag->argument)
         given->items[given->count++] = (struct given_flag){flag, optarg};
     if (flag->take((char *)into + flag->offset, optarg, &error))

@@ -17,7 +17,7 @@
 static bool open_if_scenario(struct json *json, const char *path)
 {
     *json = (struct json){.file = path};
-    return path_is_regular(path) && scenario_open_file(json, path, &(struct error){""}) &&
+    return path_is_regular(path) && scenario_open_file(json, path, &(struct error){0}) &&
            cJSON_IsObject(json->root) && json_member(json->root, "cluster") &&
            !json_member(json->root, "schema");
 }

@@ -138,7 +138,7 @@ bool bind_changes(struct reader *reader, const cJSON *object, const struct field
 static void bind_own(const char *name, const char *object, struct option_changes *changes)
 {
     struct json json;
-    struct error error = {""};
+    struct error error = {0};
     struct reader reader = {.json = &json, .error = &error};
     bool ok = json_open(&json, name, object, strlen(object), &error) &&
               bind_changes(&reader, json.root, NULL, changes);

@@ -123,7 +123,7 @@ static void classify_files(struct survey *survey, const struct paths *files)
         struct json json = {.file = path};
         if (!path_is_regular(path))
             continue;
-        const cJSON *root = scenario_open_file(&json, path, &(struct error){""}) ? json.root : NULL;
+        const cJSON *root = scenario_open_file(&json, path, &(struct error){0}) ? json.root : NULL;
         bool is_output = is_raftsim_output(survey->folder, path, root);
         if (is_output)
             paths_add(&survey->others, path);

@@ -39,7 +39,7 @@ static void diagnose_in_all_formats(struct logs *logs)
     diagnosis.verbose = true;
     print_diagnosis_text(&diagnosis);
     print_diagnosis_json(&diagnosis);
-    must(write_diagnosis_html(&incident, "raftsim", "/dev/null", &(struct error){""}));
+    must(write_diagnosis_html(&incident, "raftsim", "/dev/null", &(struct error){0}));
     incident_close(&incident);
     fclose(nowhere);
     str_scope_end(scope);
@@ -50,7 +50,7 @@ static void diagnose_in_all_formats(struct logs *logs)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct logs logs = {0};
-    struct error error = {""};
+    struct error error = {0};
     if (size < 2)
         return 0;
     if (data[0] % 2) /* for half of the inputs, read only a time range */

@@ -28,7 +28,7 @@ static bool check_and_timestamp_line(void *context, struct log_entry *entry)
 static void split_file_into_lines(void *context, struct log_stream *stream)
 {
     struct tracks tracks = {.today = {2026, 12, 21}};
-    struct error why = {""};
+    struct error why = {0};
     uint64_t line_counts[FATE_COUNT] = {0};
     const struct splitting splitting = {context, tracks.today,        check_and_timestamp_line,
                                         &tracks, warning_table_new(), line_counts};
@@ -60,7 +60,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     prefilter = prefilter ? prefilter : prefilter_new();
     struct log_bytes rest = {file, noise + size};
     struct log_stream stream = stream_of_bytes("input", &rest);
-    struct error error = {""};
+    struct error error = {0};
     if (!container_walk_stream(
             &stream,
             &(struct container_visitor){split_file_into_lines, check_skipped_file, prefilter},

@@ -19,7 +19,7 @@ static void check_refusal(const struct error *error)
 static void change(const char *setting, const char *text, size_t size)
 {
     struct json json;
-    struct error error = {""};
+    struct error error = {0};
     struct scenario scenario = {.seed = 1};
     struct reader reader = {.json = &json, .scenario = &scenario, .error = &error};
     const struct settings settings = {1, &setting};
@@ -34,7 +34,7 @@ static void change(const char *setting, const char *text, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct scenario scenario;
-    struct error error = {""};
+    struct error error = {0};
     const char *text = (const char *)data;
     const char *line = size ? memchr(data, '\n', size) : NULL;
     struct str_scope scope = str_scope_begin();

@@ -42,7 +42,7 @@ static void check_read_result(bool read, struct json *json, struct error *error)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct json json;
-    struct error error = {""};
+    struct error error = {0};
     const char *text = size ? (const char *)data : "";
     json_begins_object(text, size);
     check_read_result(json_open_yaml(&json, "fuzz", text, size, &error), &json, &error);

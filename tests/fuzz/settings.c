@@ -27,7 +27,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     memcpy(text, data, size);
     const struct program_table programs = system_programs();
     size_t row = size / countof(files) % (programs.count + 1);
-    struct error error = {""};
+    struct error error = {0};
     struct lookup lookup = {.file = files[size % countof(files)],
                             .preset = "any",
                             .programs = programs,

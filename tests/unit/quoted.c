@@ -14,7 +14,7 @@ char *quoted(const char *plan)
 bool quoted_read(const char *plan, struct scenario *scenario, struct error *error)
 {
     char *text = quoted(plan);
-    *error = (struct error){""};
+    *error = (struct error){0};
     bool ok = scenario_parse(scenario, "x.json", text, strlen(text), error);
     free(text);
     return ok;

@@ -104,7 +104,7 @@ TEST(what_is_wrong_with_a_duration_is_said_with_its_cure)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         uint64_t ns;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(!duration_read(rows[i].text, &ns, &error), "%s", rows[i].text);
         ck_assert_str_eq(error.text, rows[i].said);
     }
@@ -317,7 +317,7 @@ static bool bind_thing(const char *plan, struct thing *thing, struct error *erro
 TEST(an_object_is_bound_by_its_table)
 {
     struct thing thing;
-    struct error error = {""};
+    struct error error = {0};
     bool ok = bind_thing("{'name': 'a', 'on': true, 'count': 3, 'offset': -5, 'time': '1ms',"
                          " 'shift': '-1ms', 'chance': 0.5, 'factor': 2, 'choice': 'green',"
                          " 'range': ['1ns', '2ns'], 'law': '3ns', 'kinds': ['vote', 'append']}",
@@ -360,7 +360,7 @@ TEST(every_distribution_is_bound)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct thing thing;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(bind_thing(rows[i].plan, &thing, &error), "%s", error.text);
         ck_assert_int_eq(thing.law.kind, rows[i].kind);
         ck_assert_uint_eq(thing.law.a, rows[i].a);
@@ -372,7 +372,7 @@ TEST(every_distribution_is_bound)
 TEST(mixtures_hold_distributions_and_round_trips_halve_them)
 {
     struct thing thing;
-    struct error error = {""};
+    struct error error = {0};
     bool ok = bind_thing("{'trip': {'mixture': [[0.5, '2ns'], [0.5, {'mixture': [[1, '8ns']]}]]}}",
                          &thing, &error);
     ck_assert_msg(ok, "%s", error.text);
@@ -391,7 +391,7 @@ TEST(what_does_not_fit_its_field_is_refused_where_it_stands)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct thing thing;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(!bind_thing(rows[i].plan, &thing, &error), "%s", rows[i].plan);
         ck_assert_msg(strstr(error.text, rows[i].said), "%s: %s", rows[i].plan, error.text);
         bind_close(fields, &thing);

@@ -33,7 +33,7 @@ TEST(what_rfc_8259_allows_is_read)
         "{\"a\": {\"b\": [{}]}, \"b\": false}",
     };
     for (size_t i = 0; i < countof(texts); i++) {
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(is_json(texts[i], strlen(texts[i]), &error), "%s", error.text);
     }
 }
@@ -46,7 +46,7 @@ TEST(what_rfc_8259_forbids_is_refused_where_it_stands)
 #include "tests/unit/json_refusals.def"
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(!is_json(rows[i].text, strlen(rows[i].text), &error), "%s", rows[i].text);
         ck_assert_str_eq(error.text, rows[i].said);
     }
@@ -78,7 +78,7 @@ TEST(sixty_three_lists_in_each_other_are_read_and_more_are_not)
 {
     static const unsigned depths[] = {63, 64, 65, 100000};
     for (size_t i = 0; i < 2 * countof(depths); i++) {
-        struct error error = {""};
+        struct error error = {0};
         struct text text = nested(depths[i / 2], i % 2);
         ck_assert_int_eq(is_json(text.data, text.count, &error), depths[i / 2] < 64);
         ck_assert(depths[i / 2] < 64 || strstr(error.text, "nested more than 64 deep"));
@@ -88,7 +88,7 @@ TEST(sixty_three_lists_in_each_other_are_read_and_more_are_not)
 
 TEST(too_many_values_or_bytes_are_refused)
 {
-    struct error error = {""};
+    struct error error = {0};
     struct text text = {0};
     text_add(&text, "[0");
     while (text.count < 2 * SCAN_VALUES_MAX)
@@ -180,7 +180,7 @@ static char *changed(const char *change)
     static const char text[] = "{\"a\": {\"b\": 1}, \"l\": [1, 2]}";
     const struct settings settings = {1, &change};
     struct json json;
-    struct error error = {""};
+    struct error error = {0};
     ck_assert(json_open(&json, "x.json", text, strlen(text), &error));
     bool ok = settings_apply(&json, &settings, &error);
     char *result = ok ? cJSON_PrintUnformatted(json.root) : copy_text(error.text);

@@ -452,7 +452,7 @@ TEST(an_option_that_kafka_does_not_support_is_refused_with_its_key)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct scenario scenario;
-        struct error error = {""};
+        struct error error = {0};
         const char *key = NULL;
         parse_scenario(&scenario, rows[i].json_keys);
         struct node_options options = first_node_options(&scenario);

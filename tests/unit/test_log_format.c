@@ -24,7 +24,7 @@ static const struct log_format with_names = {
 static void read_example_log(struct logs *logs)
 {
     char path[] = "/tmp/raftsim-log-XXXXXX";
-    struct error error = {""};
+    struct error error = {0};
     int file = mkstemp(path);
     ck_assert_int_ge(file, 0);
     ck_assert_int_eq(write(file, example_log, strlen(example_log)), (ssize_t)strlen(example_log));

@@ -180,7 +180,7 @@ static void assert_splits_into(const char *file, const char *wanted)
     uint64_t line_counts[FATE_COUNT] = {0};
     const struct splitting splitting = {
         prefilter, today, append_unless_comment, &output, warning_table_new(), line_counts};
-    ck_assert(split_stream(&stream, &splitting, &(struct error){""}));
+    ck_assert(split_stream(&stream, &splitting, &(struct error){0}));
     warning_table_take_groups(splitting.unrecognised, &(size_t){0});
     ck_assert_str_eq(text_of(&output), wanted);
     text_close(&output);

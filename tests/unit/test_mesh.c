@@ -104,7 +104,7 @@ static void open_mesh_as(struct end *end, uint32_t id)
                                    .received = on_message_received,
                                    .lost = on_message_lost,
                                    .changed = on_connection_changed};
-    end->mesh = mesh_open(&end->loop, &plan, &(struct error){""});
+    end->mesh = mesh_open(&end->loop, &plan, &(struct error){0});
     ck_assert_ptr_nonnull(end->mesh);
 }
 

@@ -35,7 +35,7 @@ TEST(every_preset_makes_sense)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         struct node_options options;
-        struct error error = {""};
+        struct error error = {0};
         const struct preset *preset = preset_at(i);
         ck_assert_msg(options_with(preset->name, NULL, &options, &error), "%s: %s", preset->name,
                       error.text);
@@ -66,7 +66,7 @@ TEST(async_storage_may_stand_beside_every_preset)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         struct node_options options;
-        struct error error = {""};
+        struct error error = {0};
         const char *name = preset_at(i)->name;
         ck_assert_msg(options_with(name, "{'async_storage': true}", &options, &error), "%s: %s",
                       name, error.text);
@@ -166,7 +166,7 @@ TEST(changes_override_only_what_they_give)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct node_options options;
-        struct error error = {""};
+        struct error error = {0};
         bool ok = options_with(rows[i].preset, rows[i].changes, &options, &error);
         ck_assert_msg(ok, "%s: %s", rows[i].changes, error.text);
         ck_assert_uint_eq(options.raft.tick_ns, rows[i].tick_ms * NS_PER_MS);
@@ -240,7 +240,7 @@ TEST(options_that_make_no_sense_together_are_refused)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct node_options options;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(!options_with(rows[i].preset, rows[i].changes, &options, &error), "%s",
                       rows[i].changes);
         ck_assert_msg(strstr(error.text, rows[i].said), "%s: %s", rows[i].changes, error.text);

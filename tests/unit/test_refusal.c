@@ -97,7 +97,7 @@ TEST(a_scenario_lists_its_measured_distributions)
         " [1, {\"histogram\": {\"1ms\": 5, \"4ms\": 6, \"+Inf\": 7}}],"
         " [1, {\"histogram\": {\"1ms\": 0.5, \"2ms\": 2.5, \"+Inf\": 2.5}}]]}}}";
     struct scenario scenario;
-    struct error error = {""};
+    struct error error = {0};
     ck_assert_msg(scenario_parse(&scenario, "x", text, strlen(text), &error), "%s", error.text);
     ck_assert_uint_eq(scenario.measurement_count, 3);
     const struct measurement *rtt = scenario.measurements, *counts = rtt + 1, *rates = rtt + 2;
@@ -113,7 +113,7 @@ TEST(samples_are_read_beside_the_scenario)
 {
     char folder[] = "/tmp/raftsim-XXXXXX", plan[64], samples[64];
     struct scenario scenario;
-    struct error error = {""};
+    struct error error = {0};
     ck_assert_ptr_nonnull(mkdtemp(folder));
     snprintf(plan, sizeof plan, "%s/plan.json", folder);
     snprintf(samples, sizeof samples, "%s/rtt.txt", folder);

@@ -65,7 +65,7 @@ TEST(a_server_has_the_preset_of_the_version_that_it_prints)
     for (size_t i = 0; i < countof(rows); i++) {
         struct fake fake = create_fake_server(rows[i].name, rows[i].script);
         struct server server;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(
             find_server_at(&server, rows[i].name, i % 2 ? fake.folder : fake.path, &error), "%s",
             error.text);
@@ -92,7 +92,7 @@ TEST(a_program_that_is_not_a_known_version_of_the_server_is_refused)
     for (size_t i = 0; i < countof(rows); i++) {
         struct fake fake = create_fake_server(rows[i].name, rows[i].script);
         struct server server;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert(!find_server_at(&server, rows[i].name, fake.path, &error));
         assert_contains(error.text, rows[i].why);
         remove_fake_server(&fake);
@@ -103,7 +103,7 @@ TEST(a_server_without_a_path_is_found_in_path)
 {
     struct fake fake = create_fake_server("etcd", "echo 'etcd Version: 3.6.18'");
     struct server etcd, nomad;
-    struct error error = {""};
+    struct error error = {0};
     char *before = copy_text(getenv("PATH") ? getenv("PATH") : ""), folders[96];
     snprintf(folders, sizeof folders, "%s/none::%s", fake.folder, fake.folder);
     setenv("PATH", folders, 1);
@@ -122,7 +122,7 @@ TEST(a_server_without_a_path_is_found_in_path)
 TEST(the_error_for_an_unknown_server_suggests_the_closest_name)
 {
     struct server server;
-    struct error error = {""};
+    struct error error = {0};
     ck_assert(!server_find(&server, "ectd=/usr/bin/etcd", &error));
     assert_contains(error.text, "unknown server \"ectd\"");
     assert_contains(error.text, "did you mean \"etcd\"?");
@@ -135,7 +135,7 @@ TEST(a_program_that_does_not_finish_is_killed)
 {
     struct fake fake = create_fake_server("endless", "while :; do echo more; done");
     struct text output = {0};
-    struct error error = {""};
+    struct error error = {0};
     ck_assert(
         !program_run_and_capture((char *[]){fake.path, NULL}, 50 * NS_PER_MS, &output, &error));
     assert_contains(error.text, "did not finish within 50 ms");
@@ -148,7 +148,7 @@ TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
 {
     struct fake fake = create_fake_server("wrapper", "sleep 600 & echo done");
     struct text output = {0};
-    struct error error = {""};
+    struct error error = {0};
     ck_assert(
         program_run_and_capture((char *[]){fake.path, NULL}, 500 * NS_PER_S, &output, &error));
     ck_assert_str_eq(text_of(&output), "done\n");
@@ -192,7 +192,7 @@ static struct run *new_run(const char *preset, const char *cluster, const char *
 {
     struct run *run = allocate(1, sizeof *run);
     struct text text = {0};
-    struct error error = {""};
+    struct error error = {0};
     text_add(&text, "{'cluster': {%s}%s}", cluster, more);
     for (char *at = text.data; (at = strchr(at, '\'')) != NULL;)
         *at = '"';
@@ -235,7 +235,7 @@ static void run_free(struct run *run)
 static const char *refused_key(struct run *run)
 {
     const char *key = NULL;
-    struct error error = {""};
+    struct error error = {0};
     bool accepted =
         run->server.system->accepts(&run->server, &run->scenario, &run->options, &key, &error);
     ck_assert(accepted || (key && error.text[0]));
@@ -333,7 +333,7 @@ enum { NO_LAB = 77 };
  * success, NO_LAB if the network cannot be created, or 1 if the node fails to start. */
 static int start_member_and_copy_output(struct run *run, int output)
 {
-    struct error error = {""};
+    struct error error = {0};
     struct lab *lab = run->deployment.lab = lab_open(&(struct lab_plan){.host_count = 3}, &error);
     if (!lab || !run->server.system->start_member(&run->deployment, 2, &run->options, &error)) {
         dprintf(output, "%s", error.text);

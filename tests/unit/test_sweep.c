@@ -739,7 +739,7 @@ TEST(a_resumed_sweep_runs_only_the_seeds_of_its_shard_that_the_store_lacks)
         ck_assert_msg(plan.made == rows[i].made && made.sweep.unsafe == rows[i].reused &&
                           made.sweep.runs == rows[i].made + rows[i].reused,
                       "row %zu", i);
-        ck_assert(store_close(plan.store, &(struct error){""}));
+        ck_assert(store_close(plan.store, &(struct error){0}));
         close_sweep(&made);
     }
 }
@@ -820,7 +820,7 @@ TEST(a_row_of_csv_names_the_harms_and_leaves_missing_values_empty)
         fclose(out);
         ck_assert_str_eq(cell_of(table, rows[i].column), rows[i].cell);
         free(table);
-        ck_assert(store_close(store, &(struct error){""}));
+        ck_assert(store_close(store, &(struct error){0}));
         close_sweep(&made);
     }
 }

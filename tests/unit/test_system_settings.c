@@ -197,7 +197,7 @@ TEST(an_invalid_setting_is_refused_with_the_rule_that_it_breaks)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct system_setup setup;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(!apply_settings(rows[i].preset, rows[i].words, &setup, &error), "row %zu", i);
         ck_assert_msg(strstr(error.text, rows[i].why), "row %zu: %s", i, error.text);
         ck_assert_str_eq(system_setting_name(rows[i].preset, setup.blamed), rows[i].blamed);
@@ -246,7 +246,7 @@ TEST(valid_system_settings_are_converted_to_the_matching_raft_options)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct system_setup setup;
-        struct error error = {""};
+        struct error error = {0};
         struct text options = {0};
         ck_assert_msg(apply_settings(rows[i].preset, rows[i].words, &setup, &error), "%s",
                       error.text);
@@ -264,7 +264,7 @@ TEST(every_preset_is_valid_and_matches_the_default_settings_of_its_system)
         const struct node_options options = preset_options(preset_at(i));
         const struct raft_options *a = &options.raft;
         struct system_setup setup;
-        struct error error = {""};
+        struct error error = {0};
         ck_assert_msg(system_start_verdict(preset, &options, NULL) == SYSTEM_STARTS, "%s", preset);
         ck_assert_msg(apply_settings(preset, "", &setup, &error), "%s", error.text);
         const struct raft_options *b = &setup.options.raft;
@@ -289,7 +289,7 @@ TEST(applying_the_advised_settings_gives_the_advised_timers)
             continue;
         struct text names = {0};
         struct system_setup setup;
-        struct error error = {""};
+        struct error error = {0};
         text_add(&names, "%s", system_describe_raft_changes(preset, &from, &to));
         ck_assert_msg(apply_settings(preset, text_of(&names), &setup, &error), "%s: %s: %s", preset,
                       text_of(&names), error.text);

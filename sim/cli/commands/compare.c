@@ -123,7 +123,7 @@ static const struct flag flags[] = {
 static bool has_deployed(const struct variant *variant)
 {
     return variant->scenario.deployed &&
-           check_settings_file_not_empty(&variant->scenario, &(struct error){""});
+           check_settings_file_not_empty(&variant->scenario, &(struct error){0});
 }
 
 static bool accept_changes(const struct compare_flags *given, struct cluster_shape *shape,

@@ -218,7 +218,7 @@ static int run_diagnose_command(int argc, char **argv)
     bool read = true;
     for (int i = operands; read && i < argc; i++)
         read = log_reader_read(reader, argv[i], &error);
-    bool has_parsed_lines = log_reader_finish(reader, read ? &error : &(struct error){""});
+    bool has_parsed_lines = log_reader_finish(reader, read ? &error : &(struct error){0});
     if (!read || !has_parsed_lines) {
         if (read && logs.unrecognised_count)
             (given.json ? print_only_log_errors_json : print_only_log_errors)(&logs, stdout);

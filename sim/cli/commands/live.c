@@ -116,7 +116,7 @@ static int check_seed_folders_are_usable(const struct prepared *prepared,
     struct paths existing = {0};
     int status = STATUS_HELD;
     if (study->folder)
-        paths_add_entries(&existing, study->folder, &(struct error){""});
+        paths_add_entries(&existing, study->folder, &(struct error){0});
     for (size_t i = 0; i < existing.count && status == STATUS_HELD; i++) {
         const char *name = path_basename(existing.items[i]);
         if (!starts_with(name, "seed-"))

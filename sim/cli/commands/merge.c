@@ -71,7 +71,7 @@ static bool read_asked_seeds(struct merge *merge, struct error *error)
     }
     /* An existing --store file is a part too. store_open refuses it if it does not fit. */
     if (merge->given->store && store_file_exists(merge->given->store)) {
-        if (store_plan_read(&part, merge->given->store, &(struct error){""}))
+        if (store_plan_read(&part, merge->given->store, &(struct error){0}))
             add_seeds_of_part(merge, &part);
         store_plan_close(&part);
     }
@@ -161,7 +161,7 @@ static int command(int argc, char **argv)
 {
     struct merge_flags given = {.store = NULL};
     struct merge merge = {.program = argv[0], .given = &given};
-    struct error error = {""};
+    struct error error = {0};
     int operands, status = STATUS_USAGE;
     enum flags_end end = flags_read(&command_merge, argc, argv, &given, &operands);
     if (end != FLAGS_GO)

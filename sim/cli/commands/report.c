@@ -402,7 +402,7 @@ static int work_matrix(struct request *request, struct error *error)
 static int command(int argc, char **argv)
 {
     struct report_flags given = {.jobs = 0};
-    struct error error = {""};
+    struct error error = {0};
     int operands;
     enum flags_end end = flags_read(&command_report, argc, argv, &given, &operands);
     if (end != FLAGS_GO)

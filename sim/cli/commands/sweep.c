@@ -156,7 +156,7 @@ static bool check_out(const struct sweep_flags *given, struct error *error)
 static int sweep_scenario(const char *program, const struct scenario *scenario, const void *context)
 {
     const struct sweep_flags *given = context;
-    struct error error = {""};
+    struct error error = {0};
     struct columns columns;
     struct sweep_plan plan = {.columns = &columns,
                               .range = shard_of(scenario, given),

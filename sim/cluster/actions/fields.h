@@ -42,11 +42,13 @@ static const struct field restart_fields[] = {
     {.name = "from",                                                                               \
      .kind = FIELD_TARGETS,                                                                        \
      .offset = offsetof(type, link.from),                                                          \
-     .help = "sending nodes; default: all"},                                                       \
+     .help = "sending nodes; default: all",                                                        \
+     .omitted = "all"},                                                                            \
         {.name = "to",                                                                             \
          .kind = FIELD_TARGETS,                                                                    \
          .offset = offsetof(type, link.to),                                                        \
-         .help = "receiving nodes; default: all"},                                                 \
+         .help = "receiving nodes; default: all",                                                  \
+         .omitted = "all"},                                                                        \
     {                                                                                              \
         .name = "both", .kind = FIELD_BOOL, .offset = offsetof(type, link.both),                   \
         .help = "also applies to the reverse direction; default: false"                            \

@@ -11,7 +11,8 @@ static const struct field fields[] = {
     {.name = "node",
      .kind = FIELD_TARGETS,
      .offset = offsetof(struct heal, node),
-     .help = "heals only these nodes and the links between them; default: all nodes"},
+     .help = "heals only these nodes and the links between them; default: all nodes",
+     .omitted = "all"},
     {0},
 };
 

@@ -5,7 +5,8 @@ static const struct field fields[] = {
     {.name = "node",
      .kind = FIELD_TARGETS,
      .offset = offsetof(struct node_params, node),
-     .help = "the nodes to reconnect; default: all nodes"},
+     .help = "the nodes to reconnect; default: all nodes",
+     .omitted = "all"},
     {0},
 };
 

@@ -23,7 +23,7 @@ enum { SPAN_TIMEOUTS_MIN = 1 }; /* the shortest time of faults, in election time
 
 void swarm_read(const char *file, const cJSON *schedule, struct scenario *scenario)
 {
-    struct error error = {{0}};
+    struct error error = {0};
     bool readable = scenario_build(scenario, file, schedule, &error);
     if (!readable)
         fprintf(stderr, "%s\n%s\n", error.text, scenario->text);

@@ -42,7 +42,7 @@ static enum lock_result acquire_folder_lock(struct staging *stage)
 static void remove_old_staging_folders(const char *root)
 {
     struct paths entries = {0};
-    paths_add_entries(&entries, root, &(struct error){""});
+    paths_add_entries(&entries, root, &(struct error){0});
     for (size_t i = 0; i < entries.count; i++)
         if (starts_with(path_basename(entries.items[i]), STAGE_PREFIX))
             directory_remove(entries.items[i]);

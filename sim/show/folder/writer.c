@@ -92,7 +92,7 @@ static void add_matching_names(const struct out_folder *folder, const char *patt
     const char *subfolder = subfolder_of(pattern);
     struct paths files = {0};
     must(*subfolder);
-    paths_add_entries(&files, final_path(folder, subfolder).text, &(struct error){""});
+    paths_add_entries(&files, final_path(folder, subfolder).text, &(struct error){0});
     for (size_t i = 0; i < files.count; i++) {
         const struct joined_path name = path_join(subfolder, path_basename(files.items[i]));
         if (fnmatch(pattern, name.text, 0) == 0)

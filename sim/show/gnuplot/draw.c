@@ -251,7 +251,7 @@ const char *draw_advice(enum drawn drawn, const char *folder, const char *script
 
 enum drawn draw_staged(const struct drawing_wanted *wanted)
 {
-    struct error error = {""};
+    struct error error = {0};
     const char *stage = interrupt_signal() ? NULL : out_folder_begin(wanted->folder, &error);
     enum drawn drawn =
         stage ? wanted->of_folder(wanted->of, stage, wanted->name, &error) : DRAWN_FAILED;

@@ -136,13 +136,12 @@ static bool is_same_value(struct versions both, const struct field *field, const
     return false;
 }
 
-/* Returns true if the targets are omitted, or are the one word that the field's help gives as its
- * default. */
+/* Returns true if the targets are omitted, or are the one word that is the field's default. */
 static bool are_default_targets(const struct field *field, const struct targets *targets)
 {
     enum target_kind kind = targets->count == 1 ? targets->items[0].kind : TARGET_NODES;
-    return targets->count == 0 || (kind == TARGET_ALL && strstr(field->help, "default: all")) ||
-           (kind == TARGET_LEADER && strstr(field->help, "default: leader"));
+    const char *word = kind == TARGET_ALL ? "all" : kind == TARGET_LEADER ? "leader" : NULL;
+    return targets->count == 0 || (word && field->omitted && strcmp(word, field->omitted) == 0);
 }
 
 static bool has_same_as(const struct targets *targets, size_t position)

@@ -32,7 +32,7 @@ static enum store_owner find_store_owner(const char *folder, const char *path)
     struct store_plan plan;
     struct manifest listed = {0};
     enum store_owner owner = OWNED_BY_USER;
-    if (store_plan_read(&plan, path, &(struct error){""}) && manifest_read(&listed, folder) &&
+    if (store_plan_read(&plan, path, &(struct error){0}) && manifest_read(&listed, folder) &&
         S_ISREG(file_mode(path))) {
         if (manifest_matches_file(&listed, folder, RUN_CACHE_NAME))
             owner = OWNED_BY_REPORT;
@@ -127,7 +127,7 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
         if (*store)
             store_close(*store, error);
         *store = NULL;
-        *error = (struct error){""};
+        *error = (struct error){0};
         if (owner == OWNED_BY_REPORT)
             remove(path.text);
         else if (!rename_old_store(folder, path.text, error))
@@ -146,5 +146,5 @@ void run_cache_record_final_hash(struct run_cache *cache)
     uint64_t hash;
     if (cache->is_own &&
         manifest_hash_file(path_join(cache->folder->path, RUN_CACHE_NAME).text, &hash))
-        out_folder_add_to_manifest(cache->folder, RUN_CACHE_NAME, hash, &(struct error){""});
+        out_folder_add_to_manifest(cache->folder, RUN_CACHE_NAME, hash, &(struct error){0});
 }

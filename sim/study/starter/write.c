@@ -281,11 +281,9 @@ static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct 
     if (valid)
         return true;
     /* Skip "file:line:column: $.path: ", because the user never saw that file. */
-    const char *path = strstr(why.text, "$"), *reason = path ? strstr(path, ": ") : NULL;
-    return refuse(error, "%s: %s",
-                  strstr(why.text, "$.objectives") ? "--objective"
-                                                   : "cannot simulate these settings",
-                  reason ? reason + 2 : why.text);
+    bool of_objective = starts_with(why.text + why.path_at, "$." OBJECTIVES_KEY);
+    return refuse(error, "%s: %s", of_objective ? "--objective" : "cannot simulate these settings",
+                  why.text + why.reason_at);
 }
 
 bool write_fault_scenario(struct text *text, const struct cluster_spec *given,

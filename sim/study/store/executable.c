@@ -19,7 +19,7 @@ static const char *own_hash(void)
     char path[PATH_MAX];
     struct text bytes = {0};
     bool read = system_program_path(path, sizeof path) &&
-                input_read_bytes(path, INT32_MAX, &bytes, &(struct error){""});
+                input_read_bytes(path, INT32_MAX, &bytes, &(struct error){0});
     const char *hash = IF(read, "%016" PRIx64, (uint64_t)XXH3_64bits(bytes.data, bytes.count));
     text_close(&bytes);
     return hash;

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "sim/backends/host.h"
-#include "sim/backends/link.h"
 #include "sim/base/paths.h"
 #include "sim/base/suggest.h"
 #include "sim/observe/run/expectation.h"
@@ -91,7 +90,7 @@ static const char *own_message(const struct run *run, const struct judge *judge)
     const char *message = node->backend.build ? host_failure_message(node->raft) : NULL;
     if (!message) /* an elector failed */
         message = str("%.*s", judge->own_to - judge->own_from, judge->detail + judge->own_from);
-    if (*message || !strstr(judge->detail, LINK_PROGRAM_ENDED))
+    if (*message || !run->last_output.has_exited)
         return message;
     return message_of_program(run->last_output.text);
 }

@@ -70,7 +70,7 @@ static bool refuse_empty_folder(const struct suite_files *files, struct error *e
 {
     struct error why = files->misnamed.count  ? scenario_rename_hint(files->misnamed.items[0])
                        : files->orphans.count ? suite_orphan_advice(files->orphans.items[0])
-                                              : (struct error){""};
+                                              : (struct error){0};
     return refuse(error, "%.300s: no scenario (*.json, *.scenario.yaml) in this folder%s%s",
                   files->path, *why.text ? "; " : "", why.text);
 }
