@@ -317,7 +317,7 @@ static bool lengthens_wait(const struct advice *advice, const struct fix *fix)
 }
 
 /* Returns true if the fix's gain in this run is the clients' shorter wait: the subject's figures
- * would only repeat those of the wait. */
+ * would only repeat the wait's. */
 static bool is_gain_a_shorter_wait(const struct advice *advice, const struct fix *fix)
 {
     const struct goal *goal = &advice->trials.goal;

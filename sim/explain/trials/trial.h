@@ -57,7 +57,7 @@ struct score {
     uint64_t fault_waits_ns[WAIT_GROUPS];
     uint64_t leaderless_ns, catch_up_ns;
     uint64_t lost;           /* acknowledged records or entries that were lost */
-    uint64_t destroyed;      /* those of them that no node has, not even one that is down */
+    uint64_t destroyed;      /* the lost ones that no node has, not even one that is down */
     uint32_t isr_drops;      /* how often a broker was fenced, or a follower left an ISR */
     uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
     uint64_t wait_ns;    /* the longest time without service, even if no client was there to wait */
@@ -134,7 +134,7 @@ struct trial_variant {
     uint32_t without;
     const bool *kept; /* with WITHOUT_ANY_FAULT: true for each entry that stays, or NULL */
     /* For a missed limit: the score that the first trial must clearly beat to earn more trials.
-     * NULL for that of the baseline. */
+     * NULL means the baseline's score. */
     const struct score *rival;
     struct score *scores; /* the scores of the first `tried` trials */
     size_t score_room;

@@ -156,7 +156,7 @@ struct client_flow {
     struct stretch failing, most_failing;
     uint64_t succeeded_at_failure; /* `succeeded` at the latest failure */
     uint64_t succeeded, failed;
-    uint64_t added;    /* those of them that only waiting for a healthy cluster added to the run */
+    uint64_t added;    /* the calls that only waiting for a healthy cluster added to the run */
     uint64_t repaired; /* of `failed`, those that did succeed, but needed a repair */
     struct interval first; /* the wait for the first success */
     /* If that wait belongs to the cold start, its end. Otherwise 0. Requests that were sent earlier

@@ -205,7 +205,7 @@ struct suite {
     /* The arguments of --accept, then the violated rules that scenarios accept. */
     struct suite_accepted *acceptances;
     size_t acceptance_count, acceptance_room;
-    /* Runs that were judged, and those of them that ended at an accepted cause. */
+    /* Runs that were judged, and how many of these ended at an accepted cause. */
     uint64_t judged, cut_short;
     enum suite_kind cut_short_by; /* the most serious outcome that one of those would have had */
     uint64_t jobs, ended;         /* how many runs there are, and how many have finished */

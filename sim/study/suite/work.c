@@ -207,7 +207,7 @@ static struct suite_finding compare_with_golden(const struct suite *suite,
 
 /* ---- results ---- */
 
-/* Packs the head, and those of the findings that are failures. */
+/* Packs the head, and each finding that is a failure. */
 static void pack(struct bytes *result, struct suite_result head,
                  const struct suite_finding *findings, size_t count)
 {
