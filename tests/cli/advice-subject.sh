@@ -112,3 +112,11 @@ holds "a fault that doubles the outage is named, although the clients wait as lo
     says_like "Cause: the process pause on n1[^.]*\. It was made worse by the added latency"
 holds "a fix shows the measure of the verdict, and not only the wait" \
     says_like "enough CPU and memory\. Longest time without a partition leader: 2[0-9.]+ s to 0 ms\. Clients. longest wait"
+
+plan removed '{"seed": 67, "duration": "125s", "cluster": {"nodes": 3, "zones": ["a", "b", "c"], "raft": {"preset": "k3s"}},
+ "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.25]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
+ "clients": [{"propose": {"every": "250ms"}, "timeout": "5s"}], "expect": {"failover_ms": "<= 6s", "availability": ">= 97 %"},
+ "timeline": [{"id": "f0", "at": "26632ms", "do": "remove-node", "node": "n1"},
+              {"id": "f1", "at": "36585ms", "do": "isolate", "node": "follower", "for": "12s", "optional": true},
+              {"id": "f2", "at": "59065ms", "do": "disk-stall", "node": "leader", "for": "42s", "optional": true}]}'
+expect "a failed check is explained although the trial of a zone failure has no checks" 0 "$program" explain "$folder/removed.json" --runs 6 --jobs 1

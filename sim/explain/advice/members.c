@@ -207,7 +207,11 @@ static uint32_t outages_after_crash(struct trials *trials, const struct trial_va
     fix_set(&crash, "duration=%s", duration_write(duration_ns).text);
     fix_set(&crash, "timeline=[{\"at\": \"%s\", \"do\": \"crash\", \"node\": %s}]",
             duration_write(duration_ns / 2).text, node_list_json(layout, &nodes));
-    trials_run(trials, &crash.variant, 1);
+    /* The subject may be one of the checks that this run drops. */
+    struct trials only_harms = *trials;
+    only_harms.goal = only_harms.worst_harm = (struct goal){.harm = HARM_COUNT};
+    trials_run(&only_harms, &crash.variant, 1);
+    trials->spent = only_harms.spent;
     uint32_t harms = crash.variant.scores->harms;
     return harms & (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
 }
