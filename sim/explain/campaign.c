@@ -379,8 +379,21 @@ const char *failure_words(enum failure failure)
         [FAILURE_STOPPED] = "the candidate stalled or went down",
         [FAILURE_PRIORITY] = "the candidate's priority was too low",
         [FAILURE_ANOTHER] = "another node had won that term",
+        [FAILURE_HEARD] = "the candidate heard from the leader again",
     };
     return words[failure];
+}
+
+static bool was_refused_by_leader(const struct explain *explain, uint32_t at)
+{
+    const struct campaign_start *start = &explain->watch->starts[at];
+    for (uint32_t i = start->first; i < start->first + start->count; i++) {
+        const struct watched_vote *ballot = &explain->watch->ballots[i];
+        if (leads_itself(vote_request_outcome(&explain->page.campaigns[at], ballot), ballot) &&
+            ballot->heard_ns <= explain->page.campaigns[at].ended_ns)
+            return true;
+    }
+    return false;
 }
 
 const char *campaign_failure_words(const struct explain *explain, uint32_t at)
@@ -393,6 +406,8 @@ const char *campaign_failure_words(const struct explain *explain, uint32_t at)
     };
     enum failure failure = explain->page.campaigns[at].failure;
     enum stop stop = explain->watch->starts[at].stop;
+    if (failure == FAILURE_UNREACHABLE && was_refused_by_leader(explain, at))
+        return "too few besides the leader answered";
     return failure == FAILURE_STOPPED && stop ? words[stop] : failure_words(failure);
 }
 

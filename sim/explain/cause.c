@@ -6,11 +6,6 @@
 #include "sim/explain/cause.h"
 #include "sim/show/ending.h"
 
-const struct deed *fault_causing_outage(const struct explain *explain, const struct episode *outage)
-{
-    return outage->fault ? &explain->cluster->deeds[outage->fault - 1] : NULL;
-}
-
 bool is_fault_evident(const struct explain *explain, const struct episode *outage,
                       const struct deed *fault)
 {
@@ -243,8 +238,12 @@ static const char *quorum_loss_cause_text(const struct explain *explain,
     const char *when = fault_has_any_effect(fault, EFFECTS_ON_MEMBERS)
                            ? "when the membership changed"
                            : IF(*failure, "when %s %s", name_of(explain, outage->by), failure);
-    return JOIN(" ", name_of(explain, outage->lost),
-                outage->awaited ? stalled_leader_phrase(outage) : "lost its quorum", when);
+    struct raft_set hung = former->hung;
+    raft_set_remove(&hung, outage->by);
+    return str("%s%s",
+               JOIN(" ", name_of(explain, outage->lost),
+                    outage->awaited ? stalled_leader_phrase(outage) : "lost its quorum", when),
+               IF(!set_empty(&hung), ", while disk writes on %s hung", names_text(explain, &hung)));
 }
 
 /* Returns a clause that says why the leader's process ended, such as "n1 crashed". */
@@ -342,13 +341,22 @@ const char *cause_text(const struct explain *explain, uint32_t outage_index)
     return str("%s %s", name_of(explain, outage->lost), leader_failure_phrase(outage, former));
 }
 
-bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outage_index)
+const char *stalled_leader_heard_text(const struct explain *explain, uint32_t outage_index)
 {
+    if (!outage_index)
+        return "";
     const struct episode *outage = &explain->page.episodes[outage_index];
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
-    return outage_index && former->leads && !outage->campaign_count &&
-           outage->awaited != AWAITED_ANSWERS &&
-           former->heard_ns >= outage->begin_ns + outage_duration_ns(explain->run, outage) / 2;
+    uint64_t length_ns = outage_duration_ns(explain->run, outage);
+    uint64_t silence_ns = min_u64(length_ns / 2, longest_timeout_ns(explain->page.scenario));
+    /* A leader that lost its quorum would have had no successor either. */
+    if (!former->leads || outage->awaited == AWAITED_ANSWERS || outage->cause == CAUSE_QUORUM ||
+        outage->outcome == OUTCOME_ELECTED ||
+        former->heard_ns + silence_ns < outage->begin_ns + length_ns)
+        return "";
+    return str("%s kept sending %s, so %s.", name_of(explain, outage->lost),
+               leader_heartbeat_noun(explain),
+               outage->campaign_count ? "nobody replaced it" : "no follower campaigned");
 }
 
 uint32_t deposing_campaign(const struct explain *explain, uint32_t outage_index)

@@ -11,9 +11,9 @@
 const char *cause_text(const struct explain *explain, uint32_t outage_index);
 /* Returns a sentence if several disks were wiped during the outage. */
 const char *wiped_disks_text(const struct explain *explain, uint32_t outage_index);
-/* Returns true if the leader had stopped working, but its heartbeats kept followers from
- * campaigning. */
-bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outage_index);
+/* Returns a sentence if the leader had stopped working, but was not replaced because its followers
+ * still heard from it. Otherwise returns "". */
+const char *stalled_leader_heard_text(const struct explain *explain, uint32_t outage_index);
 /* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
 uint32_t deposing_campaign(const struct explain *explain, uint32_t outage_index);
 /* Describes which node deposed a working leader, and why that node campaigned. */
@@ -22,9 +22,6 @@ const char *challenger_text(const struct explain *explain, uint32_t outage_index
 const char *failed_transfer_text(const struct explain *explain, uint32_t outage_index);
 /* Describes the simulated bugs, if any, in the application that hosts the node's Raft library. */
 const char *host_bugs_text(const struct explain *explain, uint32_t node);
-/* Returns the injected fault or operator action that caused this outage, or NULL. */
-const struct deed *fault_causing_outage(const struct explain *explain,
-                                        const struct episode *outage);
 /* Returns true if cause_text already describes the fault, as "n1 crashed" describes a crash. */
 bool is_fault_evident(const struct explain *explain, const struct episode *outage,
                       const struct deed *fault);

@@ -258,33 +258,57 @@ static const char *dial_fault_text(const struct explain *explain, const struct m
               scenario_line_text(explain, fault));
 }
 
+/* Returns the delayed message that cost a healthy leader its leadership, or NULL. */
+static const struct message_wait *delay_causing_outage(const struct explain *explain,
+                                                       uint32_t outage_index)
+{
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    if (outage->cause == CAUSE_DISK || outage->cause == CAUSE_QUORUM ||
+        (outage_index && !explain->watch->lost_leaders[outage_index].runs))
+        return NULL;
+    uint32_t first = outage->campaign_first, end = first + outage->campaign_count;
+    while (first < end && !explain->page.campaigns[first].reached)
+        first++;
+    const struct message_wait *wait = first < end ? delay_causing_campaign(explain, first) : NULL;
+    /* The leader worked without a follower whose messages were stuck for longer. */
+    const struct found_delays found = delays_of_lost_leader(explain, outage_index);
+    for (uint32_t i = 0; !wait && i < found.count; i++)
+        if (wait_sent_ns(found.items[i]) + longest_timeout_ns(explain->page.scenario) >=
+            outage->begin_ns)
+            wait = found.items[i];
+    return wait;
+}
+
 const char *connections_summary(const struct explain *explain, uint32_t outage_index)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
-    const struct message_wait *vote = NULL, *first = NULL;
+    const struct message_wait *last = delays_of_new_leader(explain, outage_index).items[0];
     for (uint32_t i = outage->campaign_first; i < outage->campaign_first + outage->campaign_count;
          i++) {
         const struct campaign_start *start = &explain->watch->starts[i];
-        for (uint32_t k = 0; k < start->count && !explain->page.campaigns[i].won; k++) {
-            const struct message_wait *wait =
-                delay_blocking_vote(explain, i, &explain->watch->ballots[start->first + k]);
-            const char *dial = dial_fault_text(explain, wait);
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        for (uint32_t k = 0; k < start->count; k++) {
+            const struct watched_vote *ballot = &explain->watch->ballots[start->first + k];
+            const struct message_wait *wait = delay_blocking_vote(explain, i, ballot);
+            const char *dial = campaign->won ? "" : dial_fault_text(explain, wait);
             if (*dial)
                 return dial;
-            vote = longer_wait(vote, ignore_delay_if_partitioned(explain, wait, outage->end_ns));
+            if (campaign->won && campaign->reached && campaign->node == outage->leader &&
+                campaign->term == outage->term && ballot->heard_ns == campaign->ended_ns)
+                last = longer_wait(last, wait);
         }
     }
-    if (outage->campaign_count)
-        first = delay_causing_campaign(explain, outage->campaign_first);
-    first = first ? first : delays_of_lost_leader(explain, outage_index).items[0];
-    first = first ? first : delays_of_new_leader(explain, outage_index).items[0];
+    const struct message_wait *first = delay_causing_outage(explain, outage_index);
     const char *cause = dial_fault_text(explain, first);
+    /* Without -v, a fault explains the messages that it held up, unless TCP outlasted it. */
+    const struct deed *fault = fault_causing_outage(explain, outage);
+    if (first && fault && is_brief(explain) &&
+        (first->end != WAIT_ARRIVED || first->stall.at_ns <= fault_end_ns(fault)))
+        first = NULL;
     if (!*cause)
         cause = delayed_message_text(explain,
                                      ignore_delay_if_partitioned(explain, first, outage->end_ns));
-    bool vote_matters =
-        !first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value);
-    return SENTENCES(cause, vote_matters ? delayed_message_text(explain, vote) : "");
+    return *cause ? cause : delayed_message_text(explain, last);
 }
 
 /* ---- connection problems of the whole run, or at one instant ---- */

@@ -26,8 +26,9 @@ const char *delay_phrase_text(const struct explain *explain, const struct messag
 /* Returns a full sentence about the delayed message. Returns "" if `wait` is NULL. */
 const char *delayed_message_text(const struct explain *explain, const struct message_wait *wait);
 
-/* Explains how TCP affected the outage: describes the failed connection attempts, or else the most
- * relevant message delay. */
+/* Explains how TCP affected the outage: describes the failed connection attempts, or else the
+ * delayed message that cost a healthy leader its leadership, or else one that the new leader waited
+ * for. */
 const char *connections_summary(const struct explain *explain, uint32_t outage_index);
 /* Adds lines on the delayed messages between the old leader and the voters at the start of the
  * outage, at most one per voter. */

@@ -3,7 +3,9 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/producer.h"
+#include "sim/explain/standstill.h"
 #include "sim/observe/judge/partition_health.h"
+#include "sim/observe/measure/service.h"
 
 #define RESOLUTION_NS (20 * NS_PER_MS)
 
@@ -65,8 +67,10 @@ static bool waits_for_disk(const struct data_disk *disk, uint32_t record)
 static void classify_wait_at_broker(const struct cluster_state *cluster, struct delivery *now,
                                     uint32_t awaited)
 {
-    if (waits_for_disk(&cluster->brokers->items[now->broker].disk, awaited)) {
-        now->stage = DELIVERY_STORING;
+    bool is_storing = !node_is_paused(cluster->nodes[now->broker]) &&
+                      waits_for_disk(&cluster->brokers->items[now->broker].disk, awaited);
+    if (is_storing || !broker_runs(cluster, now->broker)) {
+        now->stage = is_storing ? DELIVERY_STORING : DELIVERY_RECEIVED;
         return;
     }
     uint32_t busy_partition = produced_at(cluster->brokers, awaited)->partition;
@@ -219,7 +223,14 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
     update_delivery_stage(all, cluster, (uint32_t)record->index, record->kind == RECORD_ACKED);
 }
 
-/* Tracks each producer's latest metadata request, and stores the requests that timed out. */
+static void store_metadata_request(struct deliveries *all, struct metadata_request request)
+{
+    all->lookups =
+        make_room(all->lookups, &all->lookup_room, all->lookup_count + 1, sizeof request);
+    all->lookups[all->lookup_count++] = request;
+}
+
+/* Tracks each producer's latest metadata request, and stores those that were slow or timed out. */
 static void track_metadata_request(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {
@@ -227,22 +238,25 @@ static void track_metadata_request(void *state, const struct cluster_state *clus
     if (cluster->scenario->clients[record->index - 1].kind != CLIENT_PRODUCES)
         return;
     struct metadata_request last = all->lookups[record->index - 1];
-    if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_METADATA_REPLY)
+    if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_METADATA_REPLY) {
         all->lookups[record->index - 1].broker = 0;
+        last.to_ns = record->at_ns;
+        if (last.broker == record->peer && last.to_ns - last.from_ns >= LONG_WAIT_NS)
+            store_metadata_request(all, last);
+    }
     if (record->kind != RECORD_SENT || record->message != RAFT_MSG_METADATA ||
         record->value == last.number)
         return;
     all->lookups[record->index - 1] = (struct metadata_request){
-        record->at_ns, 0, record->value, (uint32_t)record->index, record->peer};
+        record->at_ns, 0, record->value, (uint32_t)record->index, record->peer, false};
     if (!last.broker)
         return;
     /* A client gives up on a request by closing its connection. */
     const struct network_client *client = cluster->brokers->clients[record->index - 1];
     last.to_ns = client->links[last.broker].closed_ns;
-    if (last.to_ns < last.from_ns + client->plan->timeout_ns)
-        return;
-    all->lookups = make_room(all->lookups, &all->lookup_room, all->lookup_count + 1, sizeof last);
-    all->lookups[all->lookup_count++] = last;
+    last.timed_out = last.to_ns >= last.from_ns + client->plan->timeout_ns;
+    if (last.timed_out)
+        store_metadata_request(all, last);
 }
 
 /* Rechecks where each partition's oldest unacknowledged Kafka record is waiting. Polling is needed
@@ -303,14 +317,16 @@ uint64_t count_given_up(const struct deliveries *all, uint32_t partition, uint64
     return count;
 }
 
-const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,
-                                                               const struct delivery *stuck)
+const struct metadata_request *find_slow_metadata_request(const struct deliveries *all,
+                                                          const struct delivery *stuck)
 {
-    /* Only requests that timed out have a nonzero to_ns. */
+    bool lacks_leader = stuck->stage == DELIVERY_UNSENT || stuck->stage == DELIVERY_SENT ||
+                        stuck->stage == DELIVERY_REFUSED;
     for (size_t i = 0; i < all->lookup_count; i++) {
         const struct metadata_request *one = &all->lookups[i];
-        if (one->to_ns && one->client == stuck->client && one->from_ns >= stuck->from_ns &&
-            one->to_ns <= stuck->to_ns)
+        if (one->client == stuck->client && one->to_ns > stuck->from_ns &&
+            one->to_ns <= stuck->to_ns &&
+            (lacks_leader || (one->timed_out && one->from_ns >= stuck->from_ns)))
             return one;
     }
     return NULL;

@@ -43,11 +43,12 @@ static inline bool is_same_delivery_stage(const struct delivery *a, const struct
 
 /* A producer's request for metadata, by which it looks up partition leaders. */
 struct metadata_request {
-    /* from_ns: when the request was sent. to_ns: if the request timed out, when the producer
-     * closed its connection; otherwise 0. */
+    /* from_ns: when the request was sent. to_ns: when a slow request got its reply, or the
+     * producer closed its connection at the timeout; otherwise 0. */
     uint64_t from_ns, to_ns;
     uint64_t number;
     uint32_t client, broker; /* broker is 0 once the request has been answered */
+    bool timed_out;
 };
 
 /* The observer's state. A zeroed struct is empty. */
@@ -60,7 +61,7 @@ struct deliveries {
     struct pending_queue *pending; /* [partition] */
     uint64_t next_poll_ns;
     /* The first entries hold each client's latest metadata request, at index client - 1. All
-     * requests that timed out are appended after them. */
+     * requests that were slow or timed out are appended after them. */
     struct metadata_request *lookups;
     size_t lookup_count, lookup_room;
     struct given_up {
@@ -77,8 +78,9 @@ void deliveries_close(struct deliveries *all);
 /* Counts the partition's records that a producer gave up on in the period. */
 uint64_t count_given_up(const struct deliveries *all, uint32_t partition, uint64_t from_ns,
                         uint64_t to_ns);
-/* Returns the first metadata request that timed out while the record was stuck, or NULL. */
-const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,
-                                                               const struct delivery *stuck);
+/* Returns the first metadata request that timed out while the record was stuck, or a slow one that
+ * ended while no broker had the record. Returns NULL if there is none. */
+const struct metadata_request *find_slow_metadata_request(const struct deliveries *all,
+                                                          const struct delivery *stuck);
 
 #endif

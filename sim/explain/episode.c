@@ -95,9 +95,8 @@ static const char *lost_leader_text(const struct explain *explain, uint32_t at)
     uint64_t quorum_ns = options->quorum_timeout * timer_unit_ns(options);
     const char *clock = clock_was_changed(explain, episode, quorum_ns) ? " by its own clock" : "";
     const char *lost = name_of(explain, episode->lost);
-    if (is_stalled_leader_still_heard(explain, at))
-        return str("%s kept sending %s, so no follower campaigned.", lost,
-                   leader_heartbeat_noun(explain));
+    if (*stalled_leader_heard_text(explain, at))
+        return stalled_leader_heard_text(explain, at);
     if (former->quit && scenario_is_kraft(explain->page.scenario))
         return str(
             "%s had not received fetches from a majority for %s%s, so it resigned (check quorum).",
@@ -365,6 +364,8 @@ void campaign_table(const struct explain *explain, uint32_t at)
                                     {.title = "result"}}};
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t omitted = 0;
+    if (*stalled_leader_heard_text(explain, at))
+        return;
     for (uint32_t i = episode->campaign_first;
          i < episode->campaign_first + episode->campaign_count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[i];

@@ -141,6 +141,10 @@ const char *requests_despite_leader_text(const struct explain *explain, struct r
         requests_with_end_text(explain, part, REQUEST_FAILED),
         part.kind == PART_FAILURES ? ""
                                    : requests_with_end_text(explain, part, REQUEST_SUCCEEDED)));
+    /* The outages account for nearly all of such a wait. */
+    if (is_brief(explain) && part.kind != PART_FAILURES &&
+        4 * leaderless_ns > 3 * interval_length_ns(part.time))
+        return "";
     if (!*requests || !leaderless_ns)
         return IF(*requests, "In that time, %s.", requests);
     return str("There was a leader for %s of %s, but %s.",
@@ -158,6 +162,10 @@ const char *longest_wait_text(const struct explain *explain, struct run_part tol
     if (!wait.kind || (wait.kind == told.kind && wait.time.from_ns == told.time.from_ns &&
                        wait.time.to_ns == told.time.to_ns))
         return "";
+    if (wait.kind == PART_REQUEST && wait.partition && !(client && client->group))
+        return str("The longest wait was %s, for a record that was produced for %s at %s.",
+                   str_span(interval_length_ns(wait.time)),
+                   partition_name_of(explain, wait.partition - 1), str_at(wait.time.from_ns));
     const char *who = client && client->group                ? str("group %s", client->group)
                       : client && !client_uses_topic(client) ? str("client %u", wait.client)
                                                              : "a producer";

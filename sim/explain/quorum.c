@@ -435,6 +435,18 @@ static const char *absence_phrase(enum absent how)
     return words[how];
 }
 
+/* Returns the words on the absence's fault that follow absence_phrase. */
+static const char *absence_cause_text(const struct explain *explain, struct absence absence)
+{
+    if (absence.how == ABSENT_CUT && absence.fault &&
+        action_does(absence.fault->action, EFFECT(BLOCKS_DIALS)))
+        return str(" because %s%s", dial_failure_phrase(absence.fault),
+                   scenario_line_text(explain, absence.fault));
+    return absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT
+               ? because_of_fault_text(explain, absence.fault)
+               : scenario_line_text(explain, absence.fault);
+}
+
 /* Explains why each voter was missing, as in "n2 and n3 were down because of a crash (line 20)." */
 static const char *why_voters_were_absent_text(const struct explain *explain,
                                                const struct no_quorum *missing)
@@ -446,11 +458,12 @@ static const char *why_voters_were_absent_text(const struct explain *explain,
         if (raft_set_has(&described, id))
             continue;
         struct absence absence = absence_of(explain, missing, id);
+        const char *cause = absence_cause_text(explain, absence);
         struct raft_set alike = {{0}};
         for (uint32_t other = id; other; other = raft_set_next(voters, other)) {
             struct absence its = absence_of(explain, missing, other);
             if (raft_set_has(&described, other) || its.how != absence.how ||
-                its.fault != absence.fault)
+                strcmp(absence_cause_text(explain, its), cause) != 0)
                 continue;
             raft_set_add(&alike, other);
             raft_set_add(&described, other);
@@ -463,13 +476,6 @@ static const char *why_voters_were_absent_text(const struct explain *explain,
             alike = missing->running;
         const char *from = IF(absence.how == ABSENT_CUT && missing->hub, " from %s",
                               all_apart ? "each other" : name_of(explain, missing->hub));
-        const char *cause = absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT
-                                ? because_of_fault_text(explain, absence.fault)
-                                : scenario_line_text(explain, absence.fault);
-        if (absence.how == ABSENT_CUT && absence.fault &&
-            action_does(absence.fault->action, EFFECT(BLOCKS_DIALS)))
-            cause = str(" because %s%s", dial_failure_phrase(absence.fault),
-                        scenario_line_text(explain, absence.fault));
         strs_add(&sentences, str("%s %s %s%s%s.", names_text(explain, &alike),
                                  raft_set_count(&alike) > 1 ? "were" : "was",
                                  absence_phrase(absence.how), from, cause));
@@ -575,8 +581,9 @@ static const char *remaining_voters_clause(const struct explain *explain,
         return "a membership change was in progress, and no voter could reach a quorum of its own "
                "configuration";
     if (run >= needed)
-        return str("no %s voters could reach each other%s",
+        return str("no %s %svoters could reach each other%s",
                    needed == 2 ? "two" : str("group of %u", needed),
+                   IF(run < raft_set_count(voters), "working "),
                    IF(run == raft_set_count(voters), ", although all were up"));
     return run ? str("only %s could respond", names_text(explain, &missing->running))
                : "no voter could respond";

@@ -85,4 +85,10 @@ void standstill_open(struct standstill *standstill, const struct run *run,
                      const struct cluster_state *cluster);
 void standstill_close(struct standstill *standstill);
 
+/* Returns true if the node is up but paused. Waiting for its disk does not count. */
+static inline bool node_is_paused(const struct node_state *node)
+{
+    return node->running && node->holds > (node->disk.holds_node ? 1u : 0u);
+}
+
 #endif

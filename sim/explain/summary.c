@@ -125,6 +125,13 @@ static enum failure failure_within_episode(const struct explain *explain, uint32
     return failure;
 }
 
+/* Returns false if the episode's time mostly passed before or after its campaigns. */
+static bool is_mostly_campaigning(const struct episode *episode)
+{
+    return episode->outcome != OUTCOME_ELECTED ||
+           (episode->elected_ns - episode->detect_ns) * 2 > episode->end_ns - episode->begin_ns;
+}
+
 /* Why the episode's terms failed, most often first. */
 static const char *failures_text(const struct explain *explain, uint32_t at)
 {
@@ -139,15 +146,16 @@ static const char *failures_text(const struct explain *explain, uint32_t at)
     }
     for (uint32_t i = 0; !failed && i < explain->page.campaign_count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[i];
-        if (campaign->episode == at && campaign->prevote && campaign->ended && !campaign->won)
+        if (campaign->episode == at && campaign->prevote && campaign->ended && !campaign->won &&
+            campaign->reached)
             failures[campaign->failure]++;
     }
     for (uint32_t i = 1; i < FAILURE_COUNT; i++)
         most = failures[i] > failures[most] ? i : most;
     const char *why = translated_phrase(explain, failure_words((enum failure)most));
     if (!failed)
-        return IF(failures[most] > 1, "%s pre-votes failed because %s.", str_count(failures[most]),
-                  why);
+        return IF(failures[most] > 1 && is_mostly_campaigning(&explain->page.episodes[at]),
+                  "%s pre-votes failed because %s.", str_count(failures[most]), why);
     if (failed == 1)
         return str("One election failed because %s.", why);
     if (failed == failures[most])
@@ -173,7 +181,7 @@ static const char *detection_reason(const struct explain *explain, uint32_t at)
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
     uint32_t campaign = detecting_campaign(explain, episode);
-    if (campaign == NO_CAMPAIGN || is_forced(&explain->page.campaigns[campaign]))
+    if (is_forced(&explain->page.campaigns[campaign]))
         return "";
     const struct campaign_start *start = &explain->watch->starts[campaign];
     const char *timeout = timeout_name(start);
@@ -198,7 +206,19 @@ static const char *detection_reason(const struct explain *explain, uint32_t at)
     return "";
 }
 
-/* The part of an elected leader's episode that took most of it. */
+/* Says until when a leader that had stopped working kept the followers from campaigning. */
+static const char *last_heartbeat_text(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const struct lost_leader *former = at ? &explain->watch->lost_leaders[at] : NULL;
+    return IF(former && former->leads && episode->campaign_count &&
+                  former->heard_ns > episode->begin_ns + explain->cluster->shortest_timeout_ns &&
+                  former->heard_ns < explain->page.campaigns[episode->campaign_first].at_ns,
+              "%s kept sending %s until %s.", name_of(explain, episode->lost),
+              leader_heartbeat_noun(explain), str_at(former->heard_ns));
+}
+
+/* Names the phase that took most of an elected leader's episode, if one did. */
 static const char *phase_text(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -208,17 +228,20 @@ static const char *phase_text(const struct explain *explain, uint32_t at)
     if (episode->outcome != OUTCOME_ELECTED)
         return "";
     if ((episode->quorum_ns - episode->begin_ns) * 2 > all_ns)
-        return str("The cluster had no quorum for %s.",
-                   str_span(episode->quorum_ns - episode->begin_ns));
-    if (detect_ns * 2 > all_ns)
-        return str("Failure detection took %s.",
-                   JOIN(" ", str_span(detect_ns), detection_reason(explain, at)));
+        return IF(!quorum_loss_explaining(explain, at), "The cluster had no quorum for %s.",
+                  str_span(episode->quorum_ns - episode->begin_ns));
+    uint32_t campaign = detecting_campaign(explain, episode);
+    if (detect_ns * 2 > all_ns) {
+        const char *reason = campaign == NO_CAMPAIGN ? "" : detection_reason(explain, at);
+        /* Around a time without a quorum, the phase is a sum that no clock would show. */
+        return IF(*reason || episode->quorum_ns == episode->begin_ns, "Failure detection took %s.",
+                  JOIN(" ", str_span(detect_ns), reason));
+    }
     if (commit_ns * 2 > all_ns)
         return str("The new leader needed %s to %s.", str_span(commit_ns),
                    first_commit_ns(explain, episode) == episode->end_ns ? "commit its first entry"
                                                                         : "start serving");
-    /* If a campaign was under way when the leader was lost, this time does not begin with it. */
-    return IF(detecting_campaign(explain, episode) != NO_CAMPAIGN,
+    return IF(campaign == episode->campaign_first && is_mostly_campaigning(episode),
               "The election ended %s after the first campaign began.",
               str_span(episode->elected_ns - episode->detect_ns));
 }
@@ -239,9 +262,13 @@ static const char *loss_and_end_text(const struct explain *explain, uint32_t at)
     const struct deed *fault = fault_causing_outage(explain, episode);
     bool is_cited = fault && is_brief(explain) && is_fault_evident(explain, episode, fault) &&
                     !is_fault_already_named(explain, fault);
+    bool is_unnamed = fault && is_brief(explain) && episode->awaited &&
+                      episode->cause != CAUSE_QUORUM && !is_fault_already_named(explain, fault) &&
+                      fault_end_ns(fault) > episode->begin_ns;
     const char *loss =
-        str("at %s%s %s%s.", str_at(episode->begin_ns), IF(explain->page.episode_count > 2, ":"),
-            cause_text(explain, at), scenario_line_text(explain, is_cited ? fault : NULL));
+        str("at %s%s %s%s%s.", str_at(episode->begin_ns), IF(explain->page.episode_count > 2, ":"),
+            cause_text(explain, at), scenario_line_text(explain, is_cited ? fault : NULL),
+            IF(is_unnamed, ", during %s", fault_phrase_text(explain, fault)));
     const char *leader = name_of(explain, episode->leader),
                *length = str_span(outage_duration_ns(explain->run, episode));
     if (episode->outcome == OUTCOME_OPEN)
@@ -260,15 +287,16 @@ static const char *episode_text(const struct explain *explain, uint32_t at)
     strs_add(&sentences, wiped_disks_text(explain, at));
     const struct no_quorum *missing = quorum_loss_explaining(explain, at);
     if (missing) {
+        strs_add(&sentences, last_heartbeat_text(explain, at));
         strs_add(&sentences, quorum_text(explain, missing, at));
         if (quorum_explains(explain, at))
             return strs_join(sentences, " ");
     }
+    const char *heard = stalled_leader_heard_text(explain, at);
+    if (*heard)
+        return SENTENCES(strs_join(sentences, " "), heard, host_bugs_text(explain, episode->lost));
     strs_add(&sentences, challenger_text(explain, at));
     strs_add(&sentences, late_heartbeat_text(explain, at));
-    if (is_stalled_leader_still_heard(explain, at))
-        strs_add(&sentences, str("%s kept sending %s, so no follower campaigned.",
-                                 name_of(explain, episode->lost), leader_heartbeat_noun(explain)));
     strs_add(&sentences, failed_transfer_text(explain, at));
     strs_add(&sentences, phase_text(explain, at));
     strs_add(&sentences, lock_sleep_text(explain, at));
@@ -361,6 +389,14 @@ static const char *startup_summary(const struct explain *explain)
     return SENTENCES(start, connections_summary(explain, 0), failures_text(explain, 0));
 }
 
+static bool has_leader_always_resumed(const struct explain *explain)
+{
+    for (uint32_t i = 1; i < explain->page.episode_count; i++)
+        if (explain->page.episodes[i].outcome != OUTCOME_RESUMED)
+            return false;
+    return true;
+}
+
 /* Says how often the leader was lost, and describes outage number `at`. */
 static const char *leader_losses_summary(const struct explain *explain, uint32_t at)
 {
@@ -386,10 +422,16 @@ static const char *leader_losses_summary(const struct explain *explain, uint32_t
         return SENTENCES(str("The %s %s once: %s", leader_noun(explain),
                              handed_over ? "changed" : "was lost", loss_and_end_text(explain, at)),
                          details);
-    return SENTENCES(str("The cluster lost its %s %s, for a total of %s in a run of %s.",
-                         leader_noun(explain), str_times(count), total,
-                         str_span(run->simulated_ns)),
-                     IF(!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage),
+    const char *losses = str(has_leader_always_resumed(explain) ? "The %s stopped working"
+                                                                : "The cluster lost its %s",
+                             leader_noun(explain));
+    /* The verdict's total of several outages includes the startup. */
+    const struct harm_sign *sign = &run->account.signs[HARM_long_outage];
+    bool has_total =
+        harms_have(run->account.harms, HARM_long_outage) && (sign->repeated || sign->count > 1);
+    return SENTENCES(str("%s %s, for a total of %s in a run of %s.", losses, str_times(count),
+                         total, str_span(run->simulated_ns)),
+                     IF(!is_brief(explain) || has_total,
                         "In addition, the election at startup took %s.", startup),
                      most_frequent_cause_text(explain),
                      str("The %s outage began %s",
@@ -437,14 +479,17 @@ static const char *outages_summary(const struct explain *explain, const struct s
     return strs_join(sentences, " ");
 }
 
-/* Without -v, another wait is described only if it is a harm or overlaps the story's part. */
+/* Without -v, another wait is described only if it overlaps the story's part, or is a harm and
+ * not a shorter wait than the story's. */
 static bool is_further_wait_told(const struct explain *explain, const struct story *story,
                                  const struct service_wait *wait)
 {
     if (interval_overlap_ns(story->time, wait->from_ns, wait->to_ns))
         return story->kind != STORY_OF_CLIENT || story->part.kind == PART_FAILURES;
     return !is_brief(explain) || !story->part.kind ||
-           harms_have(explain->run->account.harms, HARM_client_outage);
+           (harms_have(explain->run->account.harms, HARM_client_outage) &&
+            (story->kind != STORY_OF_CLIENT ||
+             wait_length_ns(wait) > interval_length_ns(story->time)));
 }
 
 const char *summary_text(const struct explain *explain)

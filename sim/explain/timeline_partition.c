@@ -42,6 +42,10 @@ static const char *election_text(const struct timeline *timeline, const struct i
     const char *how = "";
     if (node_was_down(&explain->watch->brokers, change->agreed, change->at_ns))
         how = ", although it was down";
+    else if (fault_find(explain->cluster, (struct fault_query){.during = timespan_at(change->at_ns),
+                                                               .node = change->agreed,
+                                                               .effects = EFFECT(PAUSES)}))
+        how = ", although it was paused";
     else if (completes_reassignment(change))
         how = " to complete the reassignment";
     else if (before && !(before->isr & bit))
@@ -250,6 +254,8 @@ void timeline_add_lost_records(struct timeline *timeline)
     for (size_t next = 0; next_loss(timeline, &next, &loss);) {
         const char *name = name_of(timeline->explain, loss.to);
         uint64_t truncated_ns = truncation_ns(timeline, &loss);
+        if (strcmp(str_at(loss.at_ns), str_at(loss.last_ns)) == 0)
+            loss.first_count = loss.count;
         timeline_add(
             timeline, loss.at_ns,
             str("%s's log lacked %s", name, str_counted(loss.first_count, "acknowledged record")));

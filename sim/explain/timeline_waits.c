@@ -80,7 +80,7 @@ static void add_wait_for_old_leader(struct timeline *timeline, const struct deli
 {
     const struct explain *explain = timeline->explain;
     uint64_t from_ns = stuck->to_ns;
-    if (stuck->stage != DELIVERY_SENT && stuck->stage != DELIVERY_RECEIVED)
+    if (stuck->stage < DELIVERY_QUEUED || stuck->stage > DELIVERY_REPLIED)
         return;
     for (const struct isr_change *change = timeline_state_at(timeline, stuck->to_ns);
          change && change->agreed && change->agreed != stuck->broker;
@@ -146,6 +146,25 @@ static bool is_within_one_wait(const struct timeline *timeline, uint64_t from_ns
     return false;
 }
 
+/* A slow reply holds up a record only while the partition already has another leader. */
+static bool outlasted_failover(const struct timeline *timeline,
+                               const struct metadata_request *lookup, uint32_t old_leader)
+{
+    const struct isr_change *state = timeline_state_at(timeline, lookup->to_ns - LONG_WAIT_NS);
+    return state && state->agreed && state->agreed != old_leader;
+}
+
+static const char *lookup_text(const struct explain *explain, const struct metadata_request *lookup)
+{
+    uint64_t timeout_ns = explain->page.scenario->clients[lookup->client - 1].timeout_ns;
+    return str("The producer asked %s for the leader, and got no reply %s",
+               name_of(explain, lookup->broker),
+               lookup->timed_out
+                   ? str("within %s (%s)", str_duration(timeout_ns),
+                         setting_name(explain, "request.timeout.ms", "produce.timeout"))
+                   : str("for %s", str_span(lookup->to_ns - lookup->from_ns)));
+}
+
 void timeline_add_stuck_records(struct timeline *timeline)
 {
     const struct explain *explain = timeline->explain;
@@ -155,14 +174,9 @@ void timeline_add_stuck_records(struct timeline *timeline)
         if (one->partition != timeline->partition ||
             !overlaps_period(timeline->period, one->from_ns, one->to_ns))
             continue;
-        const struct metadata_request *lookup = find_timed_out_metadata_request(all, one);
-        if (lookup)
-            timeline_add(
-                timeline, lookup->from_ns,
-                str("The producer asked %s for the leader, and got no reply within %s (%s)",
-                    name_of(explain, lookup->broker),
-                    str_duration(explain->page.scenario->clients[one->client - 1].timeout_ns),
-                    setting_name(explain, "request.timeout.ms", "produce.timeout")));
+        const struct metadata_request *lookup = find_slow_metadata_request(all, one);
+        if (lookup && (lookup->timed_out || outlasted_failover(timeline, lookup, one->broker)))
+            timeline_add(timeline, lookup->from_ns, lookup_text(explain, lookup));
         if (is_same_delivery_stage(&joined, one) && joined.ahead == one->ahead &&
             is_within_one_wait(timeline, joined.from_ns, one->to_ns)) {
             joined.to_ns = one->to_ns;

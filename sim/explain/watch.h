@@ -248,12 +248,6 @@ struct watch {
     struct standstill standstill;
 };
 
-/* Returns true if the node is up but paused. Waiting for its disk does not count. */
-static inline bool node_is_paused(const struct node_state *node)
-{
-    return node->running && node->holds > (node->disk.holds_node ? 1u : 0u);
-}
-
 /* Returns the run's trace event number `position`, or NULL if it is not in the ring buffer. */
 const struct seen *trace_event_at(const struct watch *watch, uint64_t position);
 /* Returns the ballot of `voter` in campaign number `at`, or NULL. */

@@ -245,6 +245,11 @@ const char *fault_with_times_text(const struct explain *explain, const struct de
     return fault_with_note_text(explain, fault, times);
 }
 
+const struct deed *fault_causing_outage(const struct explain *explain, const struct episode *outage)
+{
+    return outage->fault ? &explain->cluster->deeds[outage->fault - 1] : NULL;
+}
+
 bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
 {
     return explain->named && map_find(explain->named, fault->began_ns, fault->item + 1);

@@ -55,6 +55,9 @@ const char *translated(const struct explain *explain, const char *format, ...)
 const char *translated_phrase(const struct explain *explain, const char *phrase);
 /* Returns a noun for the fault, such as "crash" or "packet loss". */
 const char *fault_noun(const struct deed *fault);
+/* Returns the injected fault or operator action that caused this outage, or NULL. */
+const struct deed *fault_causing_outage(const struct explain *explain,
+                                        const struct episode *outage);
 /* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
 const char *dial_failure_phrase(const struct deed *fault);
 /* Returns a phrase that names the fault, as in "the crash of n1 (line 24)". Also marks the fault as

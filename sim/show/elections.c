@@ -76,6 +76,7 @@ static const char *campaign_result_text(const struct campaign_row *row)
         [FAILURE_STOPPED] = "stopped",
         [FAILURE_PRIORITY] = "priority",
         [FAILURE_ANOTHER] = "another won",
+        [FAILURE_HEARD] = "leader heard",
     };
     if (row->won)
         return row->prevote ? "pre-vote won" : "LEADS";

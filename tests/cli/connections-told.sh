@@ -50,7 +50,7 @@ holds "the replies that the leader lacked are told" says_like 'held up The heart
 write_scenario etcd "$tcp"' "bandwidth": "1Mbit/s",' '{"at": "5s", "do": "propose", "node": "leader", "size": "400kB"}'
 run_on_scenario explain --at 8s
 "$program" new --preset kubeadm --zones us,eu,ap --rtt 70ms,190ms,120ms --fault zone >"$folder/zone.json"
-"$program" explain "$folder/zone.json" --runs 1 >"$folder/zone.txt"
+"$program" explain -v "$folder/zone.json" --runs 1 >"$folder/zone.txt"
 holds "packets for a node without power are not blamed on the network alone" \
     grep -q 'TCP packet was lost [0-9]* times (n3 was down when it was sent)' <(tr -s ' \n' ' ' <"$folder/zone.txt")
 holds "a large command waits for bandwidth" says_like 'The append that .* because of limited bandwidth\.'

@@ -61,3 +61,61 @@ plan rejoin '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etc
 tells "a term that began before the outage counts with the reason that the table gives" \
     "n1 term 2 1 of 3 a newer term overtook the candidate" "3 elections failed, one of them because"
 holds "  and the election is not timed from a campaign that began earlier" lacks "after the first campaign began"
+
+# ---- overlapping faults over TCP ----
+
+incident() # preset, seed, timeline, more keys
+{
+    plan incident '{"duration": "60s", "seed": '"$2"', "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}},
+ "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}}, "timeline": ['"$3"'],
+ '"${4:-\"clients\": [{\"propose\": {\"every\": \"200ms\"\}\}]}"'}'
+    "$program" explain "$folder/incident.json" --runs 1 --jobs 1 >"$folder/out"
+}
+
+incident nomad 858 '{"at": "20s", "do": "loss", "from": "follower", "both": true, "probability": "50%", "for": "10s"},
+ {"at": "22s", "do": "disk-stall", "node": "leader", "for": "24s"}'
+tells "a leader with a stalled disk stays because of its heartbeats" "kept sending heartbeats, so nobody replaced it."
+holds "  and a follower's packet loss and pre-votes are left out" lacks -E "TCP|pre-vote|CAMPAIGNS"
+
+incident etcd-3.5 208 '{"at": "20s", "do": "cut", "from": "follower", "to": "others", "both": true, "for": "10s"},
+ {"at": "26s", "do": "disk-stall", "node": "leader", "for": "7s"}'
+tells "a blocked voter is not said to be cut off" "no two working voters could reach each other"
+holds "  and pre-votes that a cut defeated are not blamed on the leader" lacks -E "followed a leader|TCP"
+
+incident vault 606 '{"at": "15s", "do": "disk-stall", "node": "follower", "for": "12s"}, {"at": "19s", "do": "stop", "node": "follower", "for": "22s"}'
+holds "a quorum that two faults took names both" says_like "lost its quorum when n. was shut down, while disk writes on n. hung\."
+holds "  and not the leader's heartbeats" lacks "kept sending"
+
+plan gap '{"duration": "75s", "seed": 868,
+ "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}},
+ "cluster": {"nodes": 3, "raft": {"preset": "consul"}},
+ "clients": [{"propose": {"every": "200ms"}, "timeout": "2s"}],
+ "timeline": [{"at": "18s", "do": "disk-slow", "node": "leader", "for": "18s", "fsync": "2s"},
+  {"at": "25s", "do": "crash", "node": "leader", "for": "13s", "power": true},
+  {"at": "32s", "do": "crash", "node": "follower", "for": "5s", "power": true}]}'
+"$program" explain "$folder/gap.json" --runs 1 --jobs 1 >"$folder/out"
+holds "the times before and after a lost quorum are not summed up as failure detection" lacks "Failure detection"
+holds "  and a stalled leader's heartbeats explain the delay" says_like "kept sending heartbeats until 24\.9"
+
+topic='"topics": [{"name": "t", "partitions": 1, "replication_factor": 3}], "clients": [{"produce": {"topic": "t", "every": "200ms", "acks": "all"}}]'
+incident kraft-4.1 772 '{"at": "22s", "do": "delay", "from": "partition-follower:t/0", "both": true, "add": "2s", "for": "11s"},
+ {"at": "23s", "do": "pause", "node": "partition-leader:t/0", "for": "22s"}' "$topic"
+tells "a paused leader does not wait for a follower" "For 22 s, n1 did not answer the producer."
+tells "  and the lost controller is a second reason" "The controller was lost too, and the new one restarted n1's session timeout."
+
+incident kraft-4.1 59 '{"at": "21s", "do": "isolate", "node": "partition-leader:t/0", "for": "22s"}' "$topic"
+tells "a producer waits for an old leader that still waits for followers" "the producer still waited for the old leader n1"
+
+plan lookup '{"duration": "75s", "seed": 275,
+ "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "5ms"]}},
+ "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
+ "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft"}},
+ "topics": [{"name": "pay", "partitions": 2, "replication_factor": 3, "min_insync_replicas": 1}],
+ "clients": [{"produce": {"topic": "pay", "every": "250ms", "acks": "all"}}],
+ "objectives": {"client.wait_ms": "<= 10s"},
+ "timeline": [{"at": "22s", "do": "loss", "for": "22s", "optional": true, "from": "partition-leader:pay/0", "both": true, "probability": "20%"},
+  {"at": "30s", "do": "crash", "for": "15s", "optional": true, "node": "partition-leader:pay/0"},
+  {"at": "34s", "do": "pause", "for": "11s", "optional": true, "node": "partition-follower:pay/0"}]}'
+"$program" explain "$folder/lookup.json" --runs 1 --jobs 1 >"$folder/out"
+tells "a producer that asks a paused broker for the leader waits for the reply" "asked b2 for the leader, and got no reply for"
+tells "  and a paused successor is named as such" "b2 was elected, although it was paused."

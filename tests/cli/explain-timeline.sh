@@ -36,7 +36,8 @@ holds "the timeline is about the verdict's partition" says_like "^WARN (t/[0-3])
 
 explain_kafka '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "isolate", "node": "b1", "for": "15s"}'
 holds "without a harm, it is about the longest wait" \
-    says_like "also t/. acknowledged no writes for ([0-9.]* s).* The longest wait was \1, for a producer"
+    says_like "From [0-9.]* s to [0-9.]* s, (t/.) acknowledged no writes for 1[0-9.]* s.* TIMELINE OF \1 "
+holds "  which the head does not list like a harm" lacks -E "^also"
 
 explain_kafka '"partitions": 3' '{"at": "10s", "do": "stop", "node": "each:broker", "every": "15s", "for": "10s"}' --set duration=90s \
     --set 'clients=[]'

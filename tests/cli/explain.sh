@@ -69,7 +69,7 @@ cat >"$folder/late.json" <<'END'
  "network": {"latency": {"mixture": [[0.99, "2ms"], [0.01, {"uniform": ["500ms", "2s"]}]]}}}
 END
 explain "$folder/late.json"
-tells "links that reorder messages may hide that leaders are lost" "no leader was lost" \
+tells "links that reorder messages may hide that leaders are lost" "stayed leader to the end" \
     "Over TCP they would queue behind it"
 cat >"$folder/drawn.json" <<'END'
 {"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "vault"}}, "clients": [{"propose": {"every": "100ms"}}],

@@ -51,13 +51,12 @@ cat >"$folder/slow.json" <<'PLAN'
  "timeline": [{"at": "20s", "do": "disk-slow", "node": "b3", "fsync": "120ms", "for": "20s"}]}
 PLAN
 "$program" explain -v "$folder/slow.json" --runs 1 >"$folder/out"
-holds "a follower that is slow but in sync is named first" \
-    sh -c "sed '/^$/q' '$folder/out' | grep -qF 'records waited for b3'"
+holds "a follower that is slow but in sync is named" says_like 'A SLOW REPLICA [^.]*b3'
 holds "with the fault behind it" \
     eval 'tr -s " \n" " " <"$folder/out" | grep -qF "Cause: the disk slowdown on b3 (line 5)"'
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
-holds "so is a leader with a slow disk" \
-    eval '"$program" explain -v "$folder/leader.json" --runs 1 | sed "/^$/q" | grep -qF "records waited for b1"'
+"$program" explain -v "$folder/leader.json" --runs 1 >"$folder/out"
+holds "so is a leader with a slow disk" says_like 'A SLOW REPLICA [^.]*b1'
 sed 's/"do": "disk-slow", "node": "b3", "fsync": "120ms"/"do": "partition", "sides": [["b1"], ["c1"]]/
     s/"60s"/"90s"/; s/"for": "20s"/"for": "40s"/' "$folder/slow.json" >"$folder/cut.json"
 "$program" explain -v "$folder/cut.json" --runs "$seeds" >"$folder/out"

@@ -2,6 +2,7 @@
 from facts import NEVER
 
 ENDS = ("campaign", "became_follower", "became_leader", "crashed")
+LEASES = ("leader lease", "knows a leader")
 
 
 class Ballots:
@@ -23,15 +24,31 @@ class Ballots:
                                       if 0 <= campaign["term"] - one["term"] <= campaign["prevote"]}
         self.refusals = [one for one in self.during("refused", candidate=self.node, prevote=campaign["prevote"])
                          if one["term"] >= campaign["term"]]  # A lower term is that of an earlier campaign.
+        # A leader refuses every challenger, and a blocked node sends no answer. Neither decides a campaign.
+        self.leaders = {one["node"] for one in self.refusals if one["why"] in LEASES and self.was_leader(one)}
+        self.refusals = [one for one in self.refusals if not self.was_blocked(one)
+                         and (one["node"] not in self.leaders or len(facts.voters) <= facts.quorum)]
         self.refused = {one["node"] for one in self.refusals}
         self.lost = {voter for voter, message in last_messages.items() if message in lost}
+
+    def latest(self, refusal, *records):
+        """Returns which of the records the refusing node had last."""
+        before = [one for record in records for one in self.facts.find(record, 0, refusal["at_ns"], node=refusal["node"])
+                  if one["position"] < refusal["position"]]
+        return max(before, key=lambda one: one["position"], default={}).get("record")
+
+    def was_leader(self, refusal):
+        return self.latest(refusal, "became_leader", *ENDS) == "became_leader"
+
+    def was_blocked(self, refusal):
+        return self.latest(refusal, "paused", "resumed", "started") == "paused"
 
     def during(self, record, **fields):
         return [one for one in self.facts.find(record, self.campaign["at_ns"], self.last["at_ns"], **fields)
                 if self.campaign["position"] < one["position"] <= self.last["position"]]
 
     def could_still_win(self):
-        return len(self.facts.voters - self.refused - self.lost | self.granted) >= self.facts.quorum
+        return len(self.facts.voters - self.refused - self.leaders - self.lost | self.granted) >= self.facts.quorum
 
     def was_refused(self, *reasons):
         """Returns whether a voter refused for one of the reasons, and the refusals cost the campaign its quorum."""
@@ -63,10 +80,13 @@ class Ballots:
 
         return not self.won and self.last["record"] and {
             "the vote was split": lambda: self.was_refused("voted already") and not self.winners() - {self.node},
-            "the voters still followed a leader": lambda: self.was_refused("leader lease", "knows a leader"),
+            "the voters still followed a leader": lambda: self.was_refused(*LEASES),
             "the candidate's log was behind": lambda: self.was_refused("log older"),
             "the candidate's priority was too low": lambda: self.was_refused("priority"),
             "too few voters answered in time": lambda: len(self.granted | self.refused) < self.facts.quorum,
+            "too few besides the leader answered": lambda: self.leaders and len(self.granted | self.refused) < self.facts.quorum,
+            "the candidate heard from the leader again": lambda: (
+                self.last["record"] == "became_follower" and self.last["leader"] and self.last["term"] < self.campaign["term"]),
             "a newer term overtook the candidate": self.was_overtaken,
             "another node had won that term": self.was_beaten,
             "the candidate went down": went_down,

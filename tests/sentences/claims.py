@@ -452,6 +452,8 @@ def stepped_down_without_quorum(ctx, waited):
 @checks_sentence(r"(?:^At|once: at|outage began at) .* \(line {i}\)\.$")
 def cited_fault_fits(ctx, line):
     """Checks that the cited action began by the time the outage was noticed, on a node that the sentence names."""
+    if ", during " in ctx.sentences[-1]:  # Such a fault may concern links alone.
+        return any(fault.begin <= ctx.noticed for fault in faults_on_line(ctx, line))
     return any(fault.begin <= ctx.noticed and any(node in ctx.sentences[-1] for node in fault.nodes or [fault.entry["to"]])
                for fault in faults_on_line(ctx, line))
 
@@ -490,6 +492,18 @@ def select_campaign_that_began_term(ctx, node, term, at):
 @checks_sentence("^n. still acted as leader, but could not")
 def leader_lacked_quorum(ctx):
     return any(len(state.reachable_from(ctx.lost)) < ctx.facts.quorum for state in ctx.states_at_loss())
+
+
+@checks_sentence("^{n} kept sending .*, so nobody replaced it")
+def stalled_leader_was_not_replaced(ctx, node):
+    """Checks that nobody was elected, and that the leader was heard within the outage's last election timeout."""
+    heard = ctx.facts.find("delivered", ctx.end - ctx.facts.setting.longest, ctx.end, **{"from": node})
+    return heard and not ctx.facts.find("became_leader", ctx.begin + 1, ctx.end)
+
+
+@checks_sentence(", while disk writes on {ns} hung")
+def disk_writes_hung(ctx, nodes):
+    return any(nodes <= state.hung for state in ctx.states_at_loss())
 
 
 @checks_sentence("kept sending .*, so no follower campaigned", "still sends .*, so no follower campaigns")
@@ -559,7 +573,7 @@ def no_voter_running(ctx):
     return all(not state.running() & ctx.facts.voters for state in ctx.states())
 
 
-@checks_sentence("[Nn]o (?:two|group of {i}) voters could reach each other")
+@checks_sentence("[Nn]o (?:two|group of {i}) (?:working )?voters could reach each other")
 def no_quorum_connected(ctx, needed):
     """Checks that the quorum size is `needed` (2 if not stated), and that no quorum was connected during the period."""
     return (needed or 2) == ctx.facts.quorum and not any(ctx.facts.has_connected_quorum(state)
@@ -1104,7 +1118,8 @@ def time_to_first_campaign_matches(ctx, took):
     return took.low <= 0 or (begun and took.contains(begun[0]))
 
 
-@checks_sentence("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}")
+@checks_sentence("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}",
+                 "^{n} kept sending (?:heartbeats|fetch replies) until {t}")
 def message_arrived_from_node(ctx, node, at):
     return ctx.facts.find("delivered", *at, **{"from": node})
 

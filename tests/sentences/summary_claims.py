@@ -123,7 +123,7 @@ def leaders_went_down(ctx, count):
     return ended >= (count or len(outages) - 1)
 
 
-@checks_sentence("^The cluster (?:later )?lost its (?:leader|controller) {x}", "^The (?:leader|controller) (?:was lost|changed) {x}")
+@checks_sentence("^The cluster (?:later )?lost its (?:leader|controller) {x}", "^The (?:leader|controller) (?:was lost|changed|stopped working) {x}")
 def outage_count_matches(ctx, count):
     return count == len(lengths(ctx))
 

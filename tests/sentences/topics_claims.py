@@ -221,6 +221,8 @@ def elected(ctx, node, how):
         was_in_isr, reassigned = node in before["isr"], after["why"] in ("reassigned", "isr expands")
         return {None: (was_in_isr or after["why"] == "initial") and not ctx.trace.is_down(node, after["at_ns"]),
                 "although it was down": ctx.trace.is_down(node, after["at_ns"]),
+                "although it was paused": len(ctx.trace.find("paused", 0, after["at_ns"], node=node))
+                                          > len(ctx.trace.find("resumed", 0, after["at_ns"], node=node)),
                 "although it was not in the ISR": not was_in_isr and after["isr"] == [node] and not reassigned,
                 "to complete the reassignment": reassigned,
                 "from the eligible leader replicas (ELR)": not was_in_isr and after["why"] != "unclean",
@@ -449,7 +451,7 @@ def waited_for_followers(ctx, leader, followers):
         return len({ctx.trace.find("metadata_applied", 0, ctx.at.low, node=one)[-1]["index"] for one in (node, leader)}) > 1
 
     requests = ctx.trace.find("delivered", 0, ctx.at.low, "produce", node=leader)  # A retry stores nothing new.
-    return (requests and not ctx.now("sent", kind="produce_reply", node=leader, index=ctx.partition, reject=False)
+    return (requests and not ctx.now("paused", node=leader) and not ctx.now("sent", kind="produce_reply", node=leader, index=ctx.partition, reject=False)
             and all(was_silent(node) or has_other_metadata(node) for node in followers))
 
 
@@ -469,7 +471,7 @@ def message_was_held_up(ctx, kind, sender, receiver, sent, wait, reason, losses,
         for one in ctx.now("stalled", kind=kind.replace(" ", "_"), node=sender, to=receiver, why=STALLS[reason]))
 
 
-@checks(r"The producer asked <n> for the leader, and got no reply within <d> \(request.timeout.ms\)")
+@checks(r"The producer asked <n> for the leader, and got no reply (?:within|for) <d>(?: \(request.timeout.ms\))?")
 def lookup_timed_out(ctx, broker, timeout):
     return any(not ctx.trace.find("delivered", ctx.at.low, ctx.at.low + timeout.low, "metadata_reply", index=one["index"])
                for one in ctx.now("sent", kind="metadata", to=broker))
@@ -778,6 +780,18 @@ def longest_wait_is_metric(ctx, wait, name):
     return wait.has(ctx.trace.result["metrics"]["client.wait_ms"] * MS)
 
 
+@checks("The longest wait was <d>, for a record that was produced for <p> at <t>")
+def longest_wait_of_record(ctx, wait, name, at):
+    return longest_wait_is_metric(ctx, wait, name) and ctx.trace.find("produced", *at, partition=ctx.trace.number(name))
+
+
+@checks("The controller was lost too, and the new one restarted <n>'s session timeout")
+def session_timeout_restarted(ctx, broker):
+    return any(until <= fenced["at_ns"] and not ctx.trace.find("delivered", until, fenced["at_ns"] - SECOND, "broker_heartbeat", node=new, sender=broker)
+               for _, _, new, until in ctx.trace.controller_outages()
+               for fenced in ctx.trace.find("broker_fenced", broker=broker))
+
+
 @checks("A record that was produced for <p> at <t> (?=was ack|reached)<w> <d> later")
 def record_was_slow(ctx, name, at, fate, took):
     ctx.told, ctx.period = name, Range(at.low, at.high + took.high)
@@ -816,7 +830,7 @@ def coordinator_was_awaited(ctx, since, until):
                                        (until.high if until else ctx.trace.end) - since.low), 1)
 
 
-@checks("The cluster lost its controller <i>, for (?:a total of )?(?:at least )?<d>(?: in a run of <d>)?")
+@checks("The (?:cluster lost its controller|controller stopped working) <i>, for (?:a total of )?(?:at least )?<d>(?: in a run of <d>)?")
 def controller_losses(ctx, times, total, run):
     outages = ctx.trace.controller_outages()
     return (not run or run.has(ctx.trace.end)) and len(outages) == times and total.has(sum(until - since for _, since, _, until in outages))

@@ -220,3 +220,32 @@ TEST(after_a_failed_term_the_next_says_so)
     ck_assert(!campaigns[0].reached);
     stage_close(&stage);
 }
+
+#define THREE_WITH_LEASES                                                                          \
+    "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'flavor': 'etcd', 'election_timeout': "   \
+    "['50s', '90s'], 'heartbeat': '1s', 'check_quorum': true, 'pre_vote': true}}, "                \
+    "'timeline': [{'at': '1s', 'do': 'campaign', 'node': 'n1'}, "
+
+/* n1 leads, and n2 asks for pre-votes between two heartbeats. */
+static const struct {
+    const char *scenario;
+    enum failure failure;
+} failed_pre_votes[] = {
+    {THREE_WITH_LEASES "{'at': '3200ms', 'do': 'cut', 'from': 'n2', 'to': 'n3'},"
+                       "{'at': '3500ms', 'do': 'campaign', 'node': 'n2'}]",
+     FAILURE_UNREACHABLE},
+    {THREE_WITH_LEASES "{'at': '3200ms', 'do': 'hold', 'from': 'n2', 'for': '2s'},"
+                       "{'at': '3500ms', 'do': 'campaign', 'node': 'n2'}]",
+     FAILURE_HEARD},
+    {THREE_WITH_LEASES "{'at': '3500ms', 'do': 'campaign', 'node': 'n2'}]", FAILURE_LEASE},
+};
+
+TEST_EACH(neither_the_leaders_refusal_nor_its_heartbeat_hides_why_a_pre_vote_failed, 0,
+          countof(failed_pre_votes))
+{
+    struct stage stage;
+    stage_open(&stage, failed_pre_votes[_i].scenario);
+    stage_run(&stage);
+    ck_assert_int_eq(last_of(&stage, 2, true)->failure, failed_pre_votes[_i].failure);
+    stage_close(&stage);
+}

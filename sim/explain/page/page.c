@@ -109,7 +109,7 @@ static void advice_section(const struct explain *explain, const struct advice *a
     section(explain, "WHAT WOULD HAVE HELPED", advice_lines(explain, advice));
 }
 
-/* The summary has the lesser harms and the caveats. A run that passed gets what stood out. */
+/* The summary has the lesser harms and the caveats. */
 static void print_head(const struct explain *explain)
 {
     const struct run *run = explain->run;
@@ -120,8 +120,6 @@ static void print_head(const struct explain *explain)
         findings_add(&head.findings, subject_of_harm(NULL, worst),
                      run_further_harm_text(run, worst));
     }
-    if (head.judgement.word == JUDGED_PASS)
-        findings_add_caveat(&head.findings, headline_text(explain));
     head_print(&head, explain->page.doc);
 }
 

@@ -181,7 +181,8 @@ static enum failure unexplained_failure(const struct refusals *refusals)
 }
 
 /* Once refusals and lost messages have ruled out a quorum, they are the reason. A later event, such
- * as a crash or a newer term, only ends a campaign that has already failed. */
+ * as a crash or a newer term, only ends a campaign that has already failed. The same holds for a
+ * candidate that could not reach a quorum, whose requests TCP holds up instead of losing them. */
 static enum failure failure_of(const struct campaigns *campaigns,
                                const struct cluster_state *cluster, const struct campaign *campaign)
 {
@@ -201,14 +202,17 @@ static enum failure failure_of(const struct campaigns *campaigns,
     }
     if (!node->running || caller->paused)
         return FAILURE_STOPPED;
+    if (!campaign->reached && refusal == FAILURE_NONE)
+        return unexplained_failure(refusals);
     if (another_won && (campaign->reached || !campaign->prevote))
         return FAILURE_ANOTHER;
     if (refusal != FAILURE_NONE)
         return refusal;
-    bool overtaken = node->view->term > campaign->term ||
-                     (campaign->prevote && node->view->term == campaign->term);
-    return overtaken && node->view->role == RAFT_FOLLOWER ? FAILURE_OVERTAKEN
-                                                          : unexplained_failure(refusals);
+    if (node->view->role != RAFT_FOLLOWER)
+        return unexplained_failure(refusals);
+    if (node->view->term + campaign->prevote > campaign->term)
+        return FAILURE_OVERTAKEN;
+    return campaign->prevote && node->view->lead ? FAILURE_HEARD : unexplained_failure(refusals);
 }
 
 /* ---- beginning and end ---- */
@@ -376,15 +380,31 @@ static void count_sent_or_lost(const struct campaigns *campaigns, const struct r
     }
 }
 
+/* A leader refuses every challenger, so its refusal decides nothing unless a quorum needs it. */
+static bool is_dispensable_leader(const struct cluster_state *cluster, uint32_t voter,
+                                  uint32_t candidate)
+{
+    const struct raft_members *members = health_members(cluster, candidate);
+    struct raft_set others = members->voters;
+    set_add_all(&others, &members->outgoing);
+    raft_set_remove(&others, voter);
+    return cluster->nodes[voter]->view->role == RAFT_LEADER && members_quorum(members, &others);
+}
+
+/* A node that waits for its disk may refuse, but sends no answer. */
 static void count_refusal(const struct campaigns *campaigns, const struct record *record)
 {
     enum failure failure = failure_of_note(record->detail);
     struct campaign *campaign = record->peer ? open_campaign(campaigns, record->peer) : NULL;
-    if (!campaign || campaign->prevote != record->prevote || record->term < campaign->term ||
+    if (!campaign || !node_runs(campaigns->cluster, record->node) ||
+        campaign->prevote != record->prevote || record->term < campaign->term ||
         (record->term != campaign->term && failure != FAILURE_OVERTAKEN))
         return;
     if (campaign->prevote && failure == FAILURE_SPLIT) /* the term that it asks for has begun */
         failure = FAILURE_OVERTAKEN;
+    if (failure == FAILURE_LEASE &&
+        is_dispensable_leader(campaigns->cluster, record->node, record->peer))
+        failure = FAILURE_UNREACHABLE;
     raft_set_add(&refusals_of(campaigns, record->peer)->by[failure], record->node);
 }
 

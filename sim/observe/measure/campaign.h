@@ -19,7 +19,7 @@ struct caller {
 };
 
 /* The voters whose votes a campaign will not get, by reason. FAILURE_UNREACHABLE holds those whose
- * request or reply was lost. */
+ * request or reply was lost, and a leader whose vote the others could have done without. */
 struct refusals {
     struct raft_set by[FAILURE_COUNT];
 };

@@ -27,7 +27,8 @@
     X(OVERTAKEN, "overtaken by a higher term")                                                     \
     X(STOPPED, "candidate stopped")                                                                \
     X(PRIORITY, "priority lower")                                                                  \
-    X(ANOTHER, "another won the term")
+    X(ANOTHER, "another won the term")                                                             \
+    X(HEARD, "leader heard again")
 
 #define X(id, name) TRIGGER_##id,
 enum trigger { TRIGGERS(X) TRIGGER_COUNT };
