@@ -34,15 +34,20 @@ static bool is_of_worst_run(const struct objective_answer *answer)
     return answer->runs > 1;
 }
 
-const char *objective_value_text(const struct objective_answer *answer)
+const char *objective_basis_text(const struct objective_answer *answer)
 {
     const char *statistic = answer->objective->statistic;
     if (is_of_worst_run(answer))
-        return str("%s in the worst run", answer->value_text);
-    bool has_samples = answer->sample_unit && strcmp(statistic, "count") != 0;
-    return str("%s%s", answer->value_text,
-               IF(has_samples, " (%s of %s)", statistic,
-                  str_counted(answer->samples, answer->sample_unit)));
+        return "in the worst run";
+    return IF(answer->sample_unit && strcmp(statistic, "count") != 0, "%s of %s", statistic,
+              str_counted(answer->samples, answer->sample_unit));
+}
+
+const char *objective_value_text(const struct objective_answer *answer)
+{
+    const char *basis = objective_basis_text(answer);
+    return JOIN(" ", answer->value_text,
+                is_of_worst_run(answer) ? basis : IF(*basis, "(%s)", basis));
 }
 
 /* Returns "31 of 40 runs" if a limit on every one of many runs was missed, and otherwise "". */

@@ -15,6 +15,8 @@ const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_result_colour(const struct objective_answer *answer);
 /* Returns the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 const char *objective_name_text(const struct objective_answer *answer);
+/* Returns what the value counted, such as "in the worst run" or "p99 of 400 runs", or "". */
+const char *objective_basis_text(const struct objective_answer *answer);
 /* Returns the value and what it counted, such as "9.19 s (p99 of 400 runs)". */
 const char *objective_value_text(const struct objective_answer *answer);
 /* Returns what follows the answer's word: by how many runs it was missed, what was lost, and why

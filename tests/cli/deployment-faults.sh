@@ -65,6 +65,8 @@ tells "  with the line and the lost data" "Disks are ephemeral (ephemeral.yaml:1
 expect "  and stop the change that brings them" 1 compare_etcd sound ephemeral --junit change.xml --out page
 holds "  in JUnit too" test "$(grep -c '<failure message="FAIL' change.xml)" = 1
 holds "  and on the page" grep -q "FAIL</strong> <span>pods lose their disks" page/index.html
+holds "  which opens with a run that loses data, not with the waits" \
+    eval 'grep -o "aria-label=\"[^\"]*" page/index.html | head -1 | grep -q "A run of .*pods lose their disks.* under B"'
 expect "  but not later changes" 0 compare_etcd ephemeral ephemeral
 expect "  or the repair" 0 compare_etcd ephemeral sound
 expect "a budget that lets the quorum go is worse" 1 compare_etcd sound two-of-three

@@ -22,13 +22,20 @@ expect "turning pre-vote off is compared" 0 \
     "$program" compare "$folder/rejoin.json" --set cluster.raft.pre_vote=false --runs 20 --out "$folder/churn"
 read_page churn
 holds "its first chart is about the replaced leaders" first_chart_is "churn|leader|terms"
-holds "its cards set no cold start beside a failover" lacks "A: cold start"
+tells "no cold start stands beside a failover" "A: not needed" "won in first term none"
 holds "the files of its curves are still written" eval 'test -s "$folder"/churn/*-curves.dat'
+
+expect "with shorter timeouts, the churn is a harm" 0 "$program" compare "$folder/rejoin.json" --both cluster.raft.preset=paper \
+    --both cluster.raft.pre_vote=true --set cluster.raft.pre_vote=false --runs 20 --out "$folder/harm"
+read_page harm
+holds "the chart counts terms, since all runs of B have the harm and none of A" grep -q 'x: terms.begun' "$folder"/harm/*-verdict.dat
+tells "the first card has the harm, and a run shows it" "Harm term churn A: 0 of 20 runs B: 20 of 20 runs" "A run under B that shows"
 
 expect "a report misses a limit on a count that every run shares" 1 \
     "$program" report "$folder/crash.json" --runs 10 --objective 'leader_changes<=0' --out "$folder/count"
 read_page count
 tells "the page says so in a sentence" "In every run, leader_changes was"
+tells "and in its first card" "Objective leader_changes <= 0 1 in the worst run; missed by all 10 runs"
 holds "and opens with the worst run" first_chart_is "worst run"
 holds "the chart's file is still written" test -s "$folder/count/verdict.dat"
 
@@ -36,3 +43,26 @@ expect "a study misses its second objective" 1 "$program" report "$folder/crash.
     --objective 'client.wait_ms<=60s' --objective 'failover_ms<=500ms' --out "$folder/study"
 read_page study
 holds "and opens with that objective" first_chart_is "failover_ms <= 500ms"
+holds "whose bars name the parameter" grep -q 'network loss = 5%' "$folder"/study/*-objective-2.dat
+tells "the head says which row it describes" "10 seeds per row. With network loss = 0:"
+
+expect "a study's rows differ in nothing that matters" 1 "$program" report "$folder/crash.json" --runs 4 --matrix duration=30s,31s \
+    --set 'clients[0].timeout=200ms' --objective 'client.failed_share<=0.1%' --out "$folder/same"
+read_page same
+tells "so its results are a sentence" "The same in every row: "
+holds "a share has an axis in percent" grep -qF 'in the worst run (%)' "$folder"/same/*-objective-1.gp
+
+expect "a leader that pauses briefly is reported" 0 "$program" report "$folder/crash.json" --runs 20 --out "$folder/resumed" \
+    --set 'timeline=[{"at": "10s", "do": "pause", "node": "leader", "for": "700ms"}]'
+read_page resumed
+tells "no phases of the cold start stand in for those of a failover" "No outage ended in an election"
+holds "  in a table or a chart" eval '! grep -qE "at the start, n =|phases.svg" "$folder/resumed/index.html"'
+tells "runs that do not differ get a sentence instead of dots" "In every run, the longest outage was 700 ms."
+
+plan acks '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "kraft"}}, "topics": [{"name": "pay", "partitions": 1, "replication_factor": 3}],
+    "clients": [{"produce": {"topic": "pay", "every": "500ms", "acks": 1}}],
+    "timeline": [{"at": "10s", "do": "isolate", "node": "partition-leader:pay/0", "for": "15s"}]}'
+expect "a scenario that loses data is tuned" 0 "$program" tune "$folder/acks.json" --runs 5 --budget 50ms --out "$folder/tuned"
+read_page tuned
+holds "its page opens with a run that loses data" first_chart_is "A run with the current fetch timeout"
+tells "and tells the controller's failover from the scenario's" "Crash of the controller only" "faults isolate"

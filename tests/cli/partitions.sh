@@ -90,7 +90,7 @@ holds "one that only the controller cannot reach leads until it is replaced" \
     said "a new leader after $session (20.000 s to "
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db"
 holds "a sweep begins with the failover of partitions, the producer's wait and the outages" said \
-    "Failover partitions (isolate): p50 $session.* producer wait: p50 $timeout.* OUTAGES A partition was unavailable for writes in 10 of 10 runs"
+    "Failover partitions (isolate): p50 $session.* producer wait: p50 $timeout.* OUTAGES A partition could not commit writes in 10 of 10 runs"
 holds "and names the runs in which they were worst" said "WORST seed [0-9]* $timeout of partition outage or producer wait"
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db" --format json
 holds "programs get them beside the outages of the controller" python3 -c "
@@ -99,7 +99,7 @@ sweep = json.load(open('$folder/out'))
 assert sweep['partition_outages']['runs'] == 10 and sweep['outages']['count'] == 0, sweep
 assert 7000 < sweep['partition_outages']['median_ms'] < 11000, sweep"
 "$program" report "$folder/silent.db" --out "$folder/report" --jobs 1 >"$folder/out"
-holds "so does a report" grep -qz '<h2>Failover</h2>.*median of .* runs; worst .*<h2>Producer wait</h2>.*Failover in detail' \
+holds "so does a report" grep -qz '<h2>Failover[a-z ]*</h2>.*median of .* runs; worst .*<h2>Producer wait</h2>.*Failover in detail' \
     "$folder/report/index.html"
 silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "crash", "node": "b2"}]'
 holds "a dead follower is an outage, but no failover" eval 'said "in 3 of 3 runs" && said "Failover partitions: none"'

@@ -65,8 +65,10 @@ holds "  and the head gives the client's timeout" grep -q 'clients with a timeou
 echo 'election-timeout: 1000' >"$folder/old.yaml"
 echo 'election-timeout: 3000' >"$folder/new.yaml"
 page compare --preset etcd-3.6 --nodes 3 --settings "$folder/old.yaml" --settings "$folder/new.yaml" --only crash --runs 8
-holds "a fault that got slower is not drawn as passed" opens_with waits 'the change does not pass'
-holds "  and its bar gives the old wait" grep -qF '(A had ' "$folder/page/waits.dat"
+holds "a fault that got slower is drawn first" opens_with change 'Leader crashes'
+holds "  and its wait is not drawn as passed" grep -qF '"the change fails"' "$folder/page/waits.dat"
+holds "  and its bar gives the old wait" grep -qzP '(?s)\(A had .*thin bar: A' "$folder/page/waits.dat"
+holds "  and the cards are that fault's" grep -qF 'B is worse under 1 fault. The cards are for &quot;leader crashes' "$folder/page/index.html"
 page test --preset kraft --quick --only crash,power --objective 'client.wait_ms<=5s'
 holds "the verdict names the fault that misses the objective by most" judged FAIL "Broker loses power"
 holds "  and does not list the lesser miss again" lacks "FAIL broker crashes:"

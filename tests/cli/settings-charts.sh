@@ -18,7 +18,7 @@ holds "the chart of failovers has the quantiles of the JSON" chart_matches_json 
 holds "that of needless elections has the measured rates, and the upper bounds of the others" \
     chart_matches_json unplanned tune/leader-crash-tune-unplanned
 holds "the page has the recommendation, both charts and the table" page_has tune \
-    'election timeout' 'p99 recommended' 'needless elections per month' 'split votes (%)'
+    'election timeout' 'longest recommended' 'needless elections per month' 'split votes (%)'
 holds "its tiles and its table name the settings and their flaws in words" page_has tune \
     '<dt>recommended</dt>' ': recommended</th>' ': now' 'unstable</th>' '<p>unstable: may cause more needless elections'
 holds "no setting is called best, and no row has a letter code" \
@@ -29,7 +29,7 @@ expect "two settings are compared" 0 "$program" compare $plan --runs 200 --set c
 holds "each curve passes through the quantiles of its side" chart_matches_json curves two/leader-crash-compared-curves
 holds "and so does its tail" chart_matches_json tails two/leader-crash-compared
 holds "the page has the verdict, its tiles, both charts and the tables" page_has two \
-    '<strong>WORSE<' '>Convergence</h2>' '>Term churn</h2>' '>Failover</h2>' 'failover p90 rises' 'A p90 ' 'log scale' 'failover[crash].total_ms'
+    '<strong>WORSE<' '>Term churn</h2>' '>Failover and convergence</h2>' 'failover p90 rises' 'A p90 ' 'log scale' 'failover[crash].total_ms'
 
 expect "a name with markup is compared" 0 "$program" compare $plan --runs 2 --both 'name="<i>x"' \
     --matrix 'description="<i>y","z"' --out "$folder/marked"

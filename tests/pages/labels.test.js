@@ -1,9 +1,10 @@
-/* Tests that every label is legible (legible.js) on the pages of random scenarios. Odd seeds have a Raft client, and even
- * seeds have topics. tests/pages/run runs this file. Set SEEDS="7 12" to choose the scenarios. */
+/* Tests that every label is legible (legible.js) on the pages of random scenarios, and that none that matters is left
+ * out. Odd seeds have a Raft client, and even seeds have topics.
+ * tests/pages/run runs this file. Set SEEDS="7 12" to choose the scenarios. */
 import assert from 'node:assert/strict';
 import {execFileSync, spawnSync} from 'node:child_process';
-import {existsSync, readdirSync, writeFileSync} from 'node:fs';
-import {join} from 'node:path';
+import {existsSync, readFileSync, readdirSync, writeFileSync} from 'node:fs';
+import {dirname, join} from 'node:path';
 import {test} from 'node:test';
 import {pathToFileURL} from 'node:url';
 import {judgePage} from './legible.js';
@@ -38,14 +39,35 @@ async function show(path, width) {
   if (tab.url() !== pathToFileURL(path).href) await tab.goto(pathToFileURL(path).href);
 }
 
-async function problemsInTab(where) {
-  const {problems, count} = await judgePage(tab);
+async function problemsInTab(where, needed = []) {
+  const {problems, count, written} = await judgePage(tab);
+  problems.push(...needed.filter(words => !written.includes(words)).map(words => `"${words}" is left out`));
   assert.ok(count > 3, `${where} has only ${count} labels`);
   return [...problems, ...errors.splice(0)].map(problem => `${where}: ${problem}`);
 }
 
+/* Returns the names of series and bars that a chart's data file has, but one of its SVGs lacks. */
+function namesLeftOut(out) {
+  const letters = text => text.replace(/<title>.*?<\/title>|<[^>]*>|&\w+;|[^a-z\d]/gis, '');
+  return readdirSync(out).filter(name => name.endsWith('.narrow.svg')).flatMap(narrow => {
+    const read = name => readFileSync(join(out, name), 'utf8');
+    const names = [...read(narrow.replace('narrow.svg', 'dat')).matchAll(/^(?:#|0 \S+) "(.+)"/gm)].map(([, name]) => name);
+    return [narrow, narrow.replace('.narrow', '')].flatMap(file => {
+      const shown = letters(read(file).match(/<text.*?<\/text>/gs).join(''));
+      return names.filter(name => !shown.includes(name.replace(/[^a-z\d]/gi, ''))).map(name => `${file}: "${name}" is left out`);
+    });
+  });
+}
+
+/* Runs in the browser. Returns what the picture must say: the cause of the selected outage, and what decided the verdict. */
+async function wordsThatMatter([data, withFocus]) {
+  const {facts} = await unpackRun(data), selected = document.getElementById('which').textContent;
+  const outage = facts.outages.find((_, i) => outageName(facts, i) === selected);
+  return [outage?.cause, withFocus && facts.focus?.words].filter(Boolean);
+}
+
 async function problemsOfCharts(path, widths) {
-  const found = [];
+  const found = namesLeftOut(dirname(path));
   for (const width of widths) {
     await show(path, width);
     found.push(...await problemsInTab(`${path.slice(folder.length)} at ${width} px`));
@@ -55,7 +77,7 @@ async function problemsOfCharts(path, widths) {
 
 /* Judges the picture as it opens, zoomed in, at the previous outage, and with the whole run in view. */
 async function problemsOfPicture(path) {
-  const found = [];
+  const found = [], [, data] = /id="data">([^<]*)/.exec(readFileSync(path, 'utf8'));
   for (const width of WIDTHS) {
     await tab?.goto('about:blank');
     await show(path, width);
@@ -63,7 +85,9 @@ async function problemsOfPicture(path) {
     for (const key of ['', '+', 'p', '0']) {
       if (key) await tab.keyboard.press(key);
       await drawnTexts(tab); // This waits for the next frame.
-      found.push(...await problemsInTab(`the picture at ${width} px${key && `, after key ${key}`}`));
+      // Zooming in may move both out of view, and the previous outage may be far from what decided.
+      const needed = key === '+' ? [] : await tab.evaluate(wordsThatMatter, [data, key !== 'p']);
+      found.push(...await problemsInTab(`the picture at ${width} px${key && `, after key ${key}`}`, needed));
     }
   }
   return found;

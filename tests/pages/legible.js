@@ -113,10 +113,11 @@ function paintCanvas() {
 
 let emptyPage;
 
-/* Returns a sentence for each label of the page that is not legible, and the number of labels that it judged. */
+/* Returns a sentence for each label of the page that is not legible, the number of labels that it judged, and
+ * the text on its canvas. */
 export async function judgePage(page) {
   const problems = [];
-  let count = 0;
+  let count = 0, written = '';
   emptyPage ??= await page.context().browser().newPage();
   for (const svg of await page.evaluate(readSvgs)) {
     const found = await emptyPage.evaluate(`(async svg => (${judgeLabels})(svg.labels, await (${paintSvg})(svg)))(${JSON.stringify(svg)})`);
@@ -124,9 +125,10 @@ export async function judgePage(page) {
     count += svg.labels.length;
   }
   if (await page.locator('canvas#picture').count()) {
-    const [labels, found] = await page.evaluate(`(drawn => [drawn[0].length, (${judgeLabels})(...drawn)])((${paintCanvas})())`);
+    const [labels, found] = await page.evaluate(`(drawn => [drawn[0].map(({words}) => words), (${judgeLabels})(...drawn)])((${paintCanvas})())`);
     problems.push(...found.map(problem => `canvas: ${problem}`));
-    count += labels;
+    count += labels.length;
+    written = labels.join(' ');
   }
-  return {problems, count};
+  return {problems, count, written};
 }

@@ -574,7 +574,7 @@ static const struct {
     {KAFKA, {TOOK(500), PASSED(PARTITION_DOWN(100, 500))}, BRIEF,
      "WORST seed 2 500 ms of partition", NULL},
     {KAFKA, {&good, PASSED(PARTITION_DOWN(200, 0)), PASSED(PARTITION_DOWN(800, 0))}, BRIEF,
-     "unavailable for writes in 2 of 3 runs. Longest outage per run: p50 200 ms, p99 800 ms, "
+     "could not commit writes in 2 of 3 runs. Longest outage per run: p50 200 ms, p99 800 ms, "
      "longest 800 ms", NULL},
     {KAFKA, {&good, PASSED(PARTITION_DOWN(200, 0)), PASSED(PARTITION_DOWN(800, 0))}, JSON,
      "\"partition_outages\": { \"runs\": 2, \"median_ms\": 200, \"p99_ms\": 800, \"longest_ms\": "

@@ -237,7 +237,7 @@ static void add_leader_gauge_steps(struct steps *steps, const struct measures *m
     }
 }
 
-/* Adds the increments and decrements of the "cannot acknowledge" and "producer waits" gauges. */
+/* Adds the increments and decrements of the "cannot commit writes" and "producer waits" gauges. */
 static void add_outage_gauge_steps(struct steps *steps, const struct measures *measures)
 {
     for (struct outage one = {0};

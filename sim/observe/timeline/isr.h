@@ -43,7 +43,7 @@ const struct isr_change *isr_previous_change(const struct isr_history *history,
 /* The gauges that operators monitor, as X(id, label). Each counts the partitions in one
  * condition. */
 #define ISR_GAUGES(X)                                                                              \
-    X(NO_ACKS, "cannot acknowledge")                                                               \
+    X(NO_ACKS, "cannot commit writes")                                                             \
     X(WAITING, "producer waits")                                                                   \
     X(NO_LEADER, "without a working leader")                                                       \
     X(UNDER_MIN_ISR, "under min ISR")                                                              \

@@ -178,6 +178,13 @@ double axis_relative_position(const struct axis *axis, double value)
                      : (value - axis->from) / (axis->to - axis->from);
 }
 
+const char *axis_value_text(const struct axis *axis, double value)
+{
+    return axis->time    ? str_span_ms(value)
+           : axis->share ? str("%s %%", str_number(100 * value, 2))
+                         : str_number(value, 4);
+}
+
 static bool is_shown_in_seconds(const struct axis *axis)
 {
     return axis->time && axis->to > 1000;
@@ -188,13 +195,15 @@ static const char *axis_label(const struct axis *axis)
     const char *scale = IF(axis->log, ", log scale");
     if (axis->time)
         return str("%s (%s%s)", axis->label, is_shown_in_seconds(axis) ? "s" : "ms", scale);
+    if (axis->share)
+        return str("%s (%%%s)", axis->label, scale);
     return axis->tail ? axis->label : str("%s%s", axis->label, scale);
 }
 
 /* Adds a tick that is named by its number, unless it lies outside the axis. */
 static void add_tick(struct axis *axis, double at)
 {
-    double shown = is_shown_in_seconds(axis) ? at / 1000 : at;
+    double shown = is_shown_in_seconds(axis) ? at / 1000 : axis->share ? 100 * at : at;
     if (at < axis->from || at > axis->to || (axis->whole && (at < 0 || at >= 0x1p63)))
         return;
     axis_add_named_tick(axis, at, axis->whole ? str_count((uint64_t)shown) : str("%.7g", shown));
@@ -583,7 +592,8 @@ static void write_series(const struct diagram *diagram, size_t index, size_t blo
 static void write_dashes(const struct series *series, uint32_t *lines, FILE *out)
 {
     enum { LONGEST = 12, GAP = 8 };
-    if (series->kind != SERIES_LINE || !series->name || !series->data.count)
+    if ((series->kind != SERIES_LINE && series->kind != SERIES_CURVE) || !series->name ||
+        !series->data.count)
         return;
     if (*lines)
         fprintf(out, " dt (%u,%d)", 1 + LONGEST / *lines, GAP);

@@ -43,6 +43,7 @@ struct series {
 struct axis {
     const char *label; /* the quantity, with its unit unless `time` is set */
     bool time;         /* values are in ms, and shown in s if `to` is above a second */
+    bool share;        /* values are fractions, and shown in percent */
     bool log, whole;   /* logarithmic scale; ticks only at whole numbers */
     bool tail;         /* percentile scale: 0.9, 0.99 and 0.999 are evenly spaced */
     bool lanes;        /* the ticks name categories, such as brokers, so there is no grid */
@@ -56,6 +57,9 @@ struct axis {
 
 /* Returns the value's relative position on the axis: 0 at `from`, 1 at `to`. */
 double axis_relative_position(const struct axis *axis, double value);
+
+/* Returns the value with its unit, such as "1.2 s" or "9.4 %". */
+const char *axis_value_text(const struct axis *axis, double value);
 
 /* Returns a step of 1, 2 or 5 times a power of ten that divides `length` into about 10 to 20
  * parts. */

@@ -16,8 +16,8 @@ static const char *axis_value(const struct axis *axis, double value)
 {
     if (isinf(value))
         return "unknown";
-    if (axis->time)
-        return str_span_ms(value);
+    if (axis->time || axis->share)
+        return axis_value_text(axis, value);
     double shown = axis->tail ? 100 - 100 * pow(10, -value) : value;
     return str("%s%s", str_number(shown, value < 1 ? 4 : 2),
                IF(axis->tail || ends_with(axis->label, "(%)"), " %%"));

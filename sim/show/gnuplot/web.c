@@ -65,25 +65,12 @@ void web_table_links(struct doc *doc)
 /* Adds a box with a few key numbers to the HTML page. */
 void web_tile(struct doc *doc, const struct web_tile *tile)
 {
-    doc_print(doc, "<section class=\"tile\"><h2>%s</h2><dl>", str_html(tile->title));
+    doc_print(doc, "<section class=\"tile%s\"><h2>%s</h2>%s<dl>", IF(tile->decided, " decided"),
+              str_html(tile->title), IF(tile->subtitle, "<h3>%s</h3>", str_html(tile->subtitle)));
     for (size_t i = 0; i < countof(tile->numbers) && tile->numbers[i].value; i++)
         doc_print(doc, "<div><dt>%s</dt><dd>%s</dd></div>", str_html(tile->numbers[i].label),
                   str_html(tile->numbers[i].value));
     doc_print(doc, "</dl><p>%s</p></section>\n", str_html(tile->note));
-}
-
-void web_result_tiles(struct doc *doc, const struct results *results)
-{
-    doc_print(doc, "<div class=\"tiles\">\n");
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-        web_tile(doc, &(struct web_tile){result_name(kind),
-                                         {{results_main_value(results, kind), ""}},
-                                         results_caption(results, kind)});
-    if (results->waits.count)
-        web_tile(doc, &(struct web_tile){results_wait_name(results),
-                                         {{result_time_text(results->waits.p50), ""}},
-                                         results_wait_caption(results)});
-    doc_print(doc, "</div>\n");
 }
 
 /* ---- charts ---- */

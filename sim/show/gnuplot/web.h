@@ -38,10 +38,10 @@ struct web_tile {
         const char *value, *label; /* such as "1.09 s" and "p50"; a NULL value ends the list */
     } numbers[3];
     const char *note;
+    const char *subtitle; /* may be NULL */
+    bool decided;         /* it has the subject of the verdict */
 };
 void web_tile(struct doc *doc, const struct web_tile *tile);
-/* Adds a row of tiles: the three results, and the wait if there are clients. */
-void web_result_tiles(struct doc *doc, const struct results *results);
 
 /* A chart with its caption. To show figures side by side, wrap them in <div class="figures">. */
 struct web_figure {

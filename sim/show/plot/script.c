@@ -229,35 +229,64 @@ static void draw_focus(const struct sheet *sheet)
     put_box(sheet, (struct pixel_box){from - 1, y, to + 2, y + FOCUS_BAR - 5}, "#b3261e");
 }
 
-/* Draws one row of waits, outages or events. A label is omitted if it would reach another shape. */
-static void draw_symptom_row(const struct sheet *sheet, const struct symptom *row, size_t count,
-                             uint32_t y)
+/* Places the bars and labels of a row of waits, outages or events, from left to right. */
+struct row_layout {
+    const struct plot *plot;
+    const struct symptom *next, *end;
+    bool is_alone;
+    double drawn_to, taken_to;
+    /* The latest bar. */
+    struct pixel_range bar;
+    struct bar_label label;
+    const char *words;
+};
+
+/* Returns false after the last bar. A label is omitted if it would reach another shape. */
+static bool place_next_bar(struct row_layout *row)
 {
-    const struct plot *plot = sheet->plot;
-    double drawn_to = 0, taken_to = PLOT_LEFT;
-    put(sheet, PLOT_LEFT - 8, y + LINE / 2.0, symptom_row_name(row->kind), "right font ',10'");
-    for (size_t i = 0; i < count; i++) {
-        struct pixel_range bar = {floor(plot_column(plot, row[i].from_ns)),
-                                  floor(plot_column(plot, row[i].to_ns)) + 2};
-        double next = i + 1 < count ? floor(plot_column(plot, row[i + 1].from_ns)) : WIDTH;
-        if (bar.to <= drawn_to)
-            continue;
-        const char *words = caption_with_short_names(plot->report->run->scenario, row[i].words);
-        struct bar_label label = place_bar_label(
-            words, (struct pixel_range){fmax(bar.from, drawn_to), fmin(bar.to, next)},
-            (struct pixel_range){taken_to, next});
-        /* Above a mere tick, the label would seem to belong to a neighbour. */
-        if (label.side == LABEL_ABOVE && count > 1 && bar.to - bar.from < LINE)
-            label.side = LABEL_NOWHERE;
-        bool thin = label.side == LABEL_ABOVE;
-        put_box(sheet,
-                (struct pixel_box){bar.from, y + (thin ? LINE - 5 : 2), bar.to,
-                                   y + LINE - (thin ? 1 : 2)},
-                bar.to - bar.from > 4 ? "#f5d69f" : "#a63c00");
-        if (label.side != LABEL_NOWHERE)
-            put(sheet, label.left, y + LINE / 2.0 - (thin ? 2 : 0), words, "left front font ',10'");
-        drawn_to = bar.to;
-        taken_to = fmax(bar.to, label.side == LABEL_NOWHERE ? taken_to : label.right);
+    const struct plot *plot = row->plot;
+    while (row->next < row->end && floor(plot_column(plot, row->next->to_ns)) + 2 <= row->drawn_to)
+        row->next++;
+    if (row->next == row->end)
+        return false;
+    const struct symptom *own = row->next++;
+    const struct pixel_range bar = {floor(plot_column(plot, own->from_ns)),
+                                    floor(plot_column(plot, own->to_ns)) + 2};
+    double next = row->next < row->end ? floor(plot_column(plot, row->next->from_ns)) : WIDTH;
+    row->bar = bar;
+    row->words = caption_with_short_names(plot->report->run->scenario, own->words);
+    row->label = place_bar_label(
+        row->words, (struct pixel_range){fmax(bar.from, row->drawn_to), fmin(bar.to, next)},
+        (struct pixel_range){row->taken_to, next});
+    /* Above a mere tick, the label would seem to belong to a neighbour. */
+    if (row->label.side == LABEL_ABOVE && !row->is_alone && bar.to - bar.from < LINE)
+        row->label.side = LABEL_NOWHERE;
+    row->drawn_to = bar.to;
+    row->taken_to =
+        fmax(bar.to, row->label.side == LABEL_NOWHERE ? row->taken_to : row->label.right);
+    return true;
+}
+
+/* A row is higher if a label stands above its bar. */
+static uint32_t symptom_row_height(struct row_layout row)
+{
+    while (place_next_bar(&row))
+        if (row.label.side == LABEL_ABOVE)
+            return LINE + LABEL_HEIGHT;
+    return LINE;
+}
+
+static void draw_symptom_row(const struct sheet *sheet, struct row_layout row, uint32_t bottom)
+{
+    double middle = bottom - LINE / 2.0;
+    put(sheet, PLOT_LEFT - 8, middle, symptom_row_name(row.next->kind), "right font ',10'");
+    while (place_next_bar(&row)) {
+        put_box(sheet, (struct pixel_box){row.bar.from, bottom - LINE + 2, row.bar.to, bottom - 2},
+                row.bar.to - row.bar.from > 4 ? "#f5d69f" : "#a63c00");
+        if (row.label.side != LABEL_NOWHERE)
+            put(sheet, row.label.left,
+                middle - (row.label.side == LABEL_ABOVE ? LABEL_HEIGHT + 3 : 0), row.words,
+                "left front font ',10'");
     }
 }
 
@@ -269,13 +298,20 @@ static size_t symptom_row_end(const struct symptoms *all, size_t first)
     return end;
 }
 
+static struct row_layout row_from(const struct plot *plot, size_t first)
+{
+    size_t count = symptom_row_end(&plot->symptoms, first) - first;
+    const struct symptom *row = &plot->symptoms.items[first];
+    return (struct row_layout){plot, row, row + count, count == 1, .taken_to = PLOT_LEFT};
+}
+
 static void draw_symptoms(const struct sheet *sheet)
 {
-    const struct symptoms *all = &sheet->plot->symptoms;
-    uint32_t y = sheet->symptoms + focus_height(sheet->plot);
-    for (size_t first = 0, end; first < all->count; first = end, y += LINE) {
-        end = symptom_row_end(all, first);
-        draw_symptom_row(sheet, &all->items[first], end - first, y);
+    const struct plot *plot = sheet->plot;
+    uint32_t y = sheet->symptoms + focus_height(plot);
+    for (size_t i = 0; i < plot->symptoms.count; i = symptom_row_end(&plot->symptoms, i)) {
+        y += symptom_row_height(row_from(plot, i));
+        draw_symptom_row(sheet, row_from(plot, i), y);
     }
 }
 
@@ -283,7 +319,7 @@ static uint32_t symptoms_height(const struct plot *plot)
 {
     uint32_t height = focus_height(plot);
     for (size_t i = 0; i < plot->symptoms.count; i = symptom_row_end(&plot->symptoms, i))
-        height += LINE;
+        height += symptom_row_height(row_from(plot, i));
     return height;
 }
 

@@ -68,7 +68,7 @@ const char *scenario_legend_label(const struct compare_report *report, uint32_t 
 }
 
 /* Sets up the axes, and adds each scenario's curve of the high percentiles of the charted
- * metric. */
+ * metric. The y axis ends at the first tick above the curves. */
 static void add_tail_curves(const struct compare_report *report, struct diagram *diagram)
 {
     const struct comparison *c = comparison_for_curves(report);
@@ -84,6 +84,13 @@ static void add_tail_curves(const struct compare_report *report, struct diagram 
         }
         free(samples.items);
     }
+    double highest = 1, row[4];
+    for (size_t i = 0; i < diagram->count; i++)
+        for (const char *line = text_of(&diagram->series[i].data); *line;) {
+            line = series_read_row(line, row, NULL);
+            highest = fmax(highest, row[1]);
+        }
+    diagram->y.to = fmin(diagram->y.to, ceil(highest));
 }
 
 /* Marks on both curves the percentile that the verdict names. If it names none, marks p99, or p50
@@ -175,8 +182,9 @@ const char *chart_subject_as_bars(const struct compare_report *report, struct di
 enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
                                   const char *name, struct error *error)
 {
-    struct diagram curves = new_titled_diagram(report, "distribution");
-    struct diagram quantiles = new_titled_diagram(report, "tail");
+    const char *metric = chart_metric_name(comparison_for_curves(report));
+    struct diagram curves = new_titled_diagram(report, str("distribution of %s", metric));
+    struct diagram quantiles = new_titled_diagram(report, str("tail of %s", metric));
     struct diagram bars;
     const char *names[] = {"A", "B"};
     const char *labels[] = {scenario_legend_label(report, 0), scenario_legend_label(report, 1)};

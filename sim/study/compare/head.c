@@ -58,9 +58,13 @@ const char *compare_decision_hint(const struct compare_report *report, uint32_t 
         return "Only you can weigh destroyed data against an outage.";
     if (!is_trade || objectives_find(&b->objectives, OBJECTIVE_UNDECIDED))
         return "";
-    return change_yields_to_objective(&b->change)
-               ? "This is a trade-off. Add an --objective for what must not get worse."
-               : "This is a trade-off that only you can weigh.";
+    if (!change_yields_to_objective(&b->change))
+        return "This is a trade-off that only you can weigh.";
+    const struct objective_answer *missed = objectives_find(&b->objectives, OBJECTIVE_MISSED);
+    return missed ? str("This is a trade-off, and A misses %s too. A limit that only A meets would "
+                        "decide.",
+                        objective_name_text(missed))
+                  : "This is a trade-off. Add an --objective for what must not get worse.";
 }
 
 void compare_print_head(const struct compare_report *report, struct doc *doc)

@@ -29,7 +29,7 @@ const struct objective_answer *answer_of_subject(const struct objective_answers 
     return NULL;
 }
 
-/* A configuration's name that is wider than this gets a line of its own in the chart. */
+/* If a configuration's name is wider than this, each name gets a line of its own in the chart. */
 enum { NAME_COLUMNS = 16 };
 
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
@@ -52,14 +52,29 @@ enum drawn draw_and_close_diagram(struct diagram *diagram, const char *folder, c
     return drawn;
 }
 
+struct axis objective_axis(const struct objective_answer *answer)
+{
+    const struct expectation *objective = answer->objective;
+    struct metric_ref ref;
+    const char *statistic = NULL;
+    bool counts = expectation_resolve(objective, &ref, &statistic) && !statistic &&
+                  ref.metric->unit == UNIT_COUNT;
+    return (struct axis){.label =
+                             JOIN(" ", objective->text, IF(answer->runs > 1, "in the worst run")),
+                         .time = answer->limit->time,
+                         .share = answer->limit->share,
+                         .whole = counts,
+                         .to = answer->limit->number};
+}
+
 static void add_configuration_bar(struct diagram *diagram, const struct objective_answer *answer,
-                                  const char *name, double top)
+                                  const char *name, bool two_lines, double top)
 {
     static const enum colour colours[] = {
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
     const char *words = str("%s, %s%s", answer->value_text, objective_state_name(answer->state),
                             IF(lost_writes_are_all_offline(answer->lost), "; none destroyed"));
-    if (text_width(name) > NAME_COLUMNS)
+    if (two_lines)
         series_add_label(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top + .12},
                          name);
     else
@@ -75,16 +90,22 @@ static struct diagram build_objective_chart(const struct charted_configurations 
     double lane = 1;
     for (uint32_t i = 0; i < configurations->count; i++)
         lane = text_width(configurations->names[i].text) > NAME_COLUMNS ? 1.4 : lane;
-    struct diagram diagram = {.x = {.label = "value", .time = limit->time, .to = limit->number},
+    struct diagram diagram = {.x = objective_axis(wanted),
                               .y = {.label = "", .lanes = true, .to = configurations->count * lane},
                               .height = (uint32_t)(configurations->count * lane * LANE_PIXELS)};
     text_add(&diagram.title, "%s", objective_name_text(wanted));
-    text_add(&diagram.note, "%s per setting", str_counted(configurations->answers[0]->runs, "run"));
+    uint64_t fewest = UINT64_MAX, most = 0;
+    for (uint32_t i = 0; i < configurations->count; i++) {
+        fewest = min_u64(fewest, configurations->answers[i]->runs);
+        most = max_u64(most, configurations->answers[i]->runs);
+    }
+    text_add(&diagram.note, "%s%s per %s", IF(fewest < most, "up to "), str_counted(most, "run"),
+             configurations->varied);
     for (uint32_t i = 0; i < configurations->count; i++) {
         const struct objective_answer *answer =
             find_matching_objective(configurations->answers[i], wanted);
         if (answer)
-            add_configuration_bar(&diagram, answer, configurations->names[i].text,
+            add_configuration_bar(&diagram, answer, configurations->names[i].text, lane > 1,
                                   (configurations->count - i - 1) * lane + 1);
     }
     diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
@@ -121,14 +142,12 @@ bool draw_objective_charts(const struct charted_configurations *configurations, 
         drawn = diagram_draw(&diagram, folder, file, error) != DRAWN_FAILED;
         const struct objective_answer *answer = &last->items[i];
         if (!has_one_value(configurations, answer))
-            web_figure(page, &(struct web_figure){
-                                 folder, file, text_of(&diagram.title),
-                                 SENTENCES(IF(answer->runs > 1, "Each bar is the worst run."),
-                                           "The vertical line is the objective's limit.")});
+            web_figure(page, &(struct web_figure){folder, file, text_of(&diagram.title),
+                                                  "The vertical line is the objective's limit."});
         else if (answer->state != OBJECTIVE_MET)
-            DOC_SAY(page, str("Every setting gives the same result for %s: %s, %s.",
-                              objective_name_text(answer), objective_value_text(answer),
-                              objective_state_name(answer->state)));
+            DOC_SAY(page, str("Every %s gives the same result for %s: %s, %s.",
+                              configurations->varied, objective_name_text(answer),
+                              objective_value_text(answer), objective_state_name(answer->state)));
         diagram_close(&diagram);
     }
     return drawn;

@@ -15,6 +15,7 @@ struct charted_configurations {
     struct short_text names[SIDES_MAX];
     const struct objective_answers *answers[SIDES_MAX];
     uint32_t count;
+    const char *varied;          /* what one configuration is, such as "election timeout" */
     const struct subject *first; /* if it is an objective, its chart comes first */
 };
 
@@ -24,6 +25,8 @@ const struct objective_answer *find_matching_objective(const struct objective_an
 /* Returns NULL unless the subject is one of these objectives. */
 const struct objective_answer *answer_of_subject(const struct objective_answers *answers,
                                                  const struct subject *subject);
+/* Returns the x axis for bars of this objective's values. It reaches the limit. */
+struct axis objective_axis(const struct objective_answer *answer);
 /* Draws NAME-objective-1.svg and so on, and adds them to the page's open grid of figures. Returns
  * false if drawing failed. */
 bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/html.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
@@ -473,13 +474,20 @@ void compare_details(const struct compare_report *report, struct doc *doc)
     struct compare_findings findings = findings_in_order(report);
     for (uint32_t i = 0, metrics = 0; i < findings.count; i++) {
         const struct compare_finding *finding = &findings.items[i];
-        if (i > 0)
+        /* A page folds the tables of metrics that did not change. */
+        bool folded = i > 0 && doc->format == DOC_HTML && finding->kind == FOUND_METRIC &&
+                      finding->comparison->verdict == RATING_SAME;
+        if (folded)
+            doc_print(doc, "<details><summary>%s</summary>\n",
+                      str_html(describe_comparison_finding(report, finding)));
+        else if (i > 0)
             DOC_SAY(doc, describe_comparison_finding(report, finding), .gap = true,
                     .paint = paint_of(report, finding));
         if (finding->kind == FOUND_METRIC)
             print_comparison(report, finding->comparison, metrics++ == 0, doc);
         if (finding->kind == FOUND_HARMS)
             print_harms(report, finding, doc);
+        doc_print(doc, "%s", IF(folded, "</details>\n"));
     }
 }
 

@@ -224,10 +224,6 @@ void print_comparison_csv(const struct compare_report *report, FILE *out);
 void compare_print_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
 #define BARS_SUFFIX "-verdict"
-/* Returns a side's value for a card, and its caption. A cold start never stands beside a failover.
- */
-struct web_number compare_side_result(const struct compare_report *report, uint32_t side,
-                                      enum result_kind kind);
 /* Returns the comparison of the judgement's subject if that is a metric, or else the one that
  * decided among the metrics. */
 const struct comparison *comparison_to_chart(const struct compare_report *report);
@@ -240,6 +236,7 @@ enum drawn draw_comparison_charts(const struct compare_report *report, const cha
 struct objective_charts {
     const struct subject *subject;
     const char *folder, *name;
+    const char *varied; /* what one side is, such as "value of network loss" */
 };
 bool draw_comparison_objectives(const struct compare_report *report, struct objective_charts charts,
                                 struct doc *page, struct error *error);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
+#include "sim/study/compare/cards.h"
 #include "sim/study/compare/figures.h"
 
 /* ---- one column each for A and B ---- */
@@ -90,11 +91,12 @@ static void add_convergence_rows(struct side_by_side *table, bool partitions)
                 str_count(sides[1]->unconverged));
 }
 
-/* Returns the percentage of elections that were won in their first term. */
-static const char *first_term_text(const struct results *results)
+/* Returns the percentage of elections that were won in their first term. Cold starts are not
+ * set beside the other side's failovers. */
+static const char *first_term_text(const struct results *results, const struct results *other)
 {
     uint64_t won = results->first_terms.elections, first = results->first_terms.won;
-    if (!won)
+    if (!won || (results->only_cold_starts && !other->only_cold_starts))
         return "none";
     double percent = 100 * (double)first / (double)won;
     return str("%s %%", percent > 99.9 && first < won ? ">99.9" : str_number(percent, 1));
@@ -174,8 +176,8 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
     if (topics)
         add_convergence_rows(&table, true);
     add_convergence_rows(&table, false);
-    add_row(&table, a->epochs ? "won in first epoch" : "won in first term", first_term_text(a),
-            first_term_text(b));
+    add_row(&table, a->epochs ? "won in first epoch" : "won in first term", first_term_text(a, b),
+            first_term_text(b, a));
     table.name = result_name(RESULT_CHURN);
     add_row(&table, a->epochs ? "epochs per run" : "terms per run", terms_text(a), terms_text(b));
     add_row(&table, "leader changes/run", leader_changes_text(a, topics),
@@ -195,16 +197,6 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
     doc_grid(doc, &table.grid);
 }
 
-struct web_number compare_side_result(const struct compare_report *report, uint32_t side,
-                                      enum result_kind kind)
-{
-    const struct results *own = &report->runs->sides[side].sweep.results,
-                         *other = &report->runs->sides[!side].sweep.results;
-    if (kind == RESULT_CONVERGENCE && !results_main_failover(own) && results_main_failover(other))
-        return (struct web_number){"none", "no leader was lost"};
-    return (struct web_number){results_main_value(own, kind), results_caption(own, kind)};
-}
-
 /* ---- a narrow terminal: one row each for A and B ---- */
 
 static void print_row_per_scenario(const struct compare_report *report, struct doc *doc)
@@ -217,7 +209,9 @@ static void print_row_per_scenario(const struct compare_report *report, struct d
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
         GRID_ROW(&grid, side_id(report, side));
         for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-            GRID_CELL(&grid, compare_side_result(report, side, kind).value);
+            GRID_CELL(&grid, result_on_card(&report->runs->sides[side].sweep.results,
+                                            &report->runs->sides[!side].sweep.results, kind)
+                                 .value);
     }
     doc_grid(doc, &grid);
 }

@@ -85,8 +85,8 @@ static struct bars median_amounts(const struct compare_report *report, enum harm
     return bars;
 }
 
-/* Returns no bars unless some writes are offline, or the counts of runs show no difference. */
-static struct bars count_lost_writes(const struct compare_report *report, bool runs_are_equal)
+/* Returns no bars unless some writes are offline, or `is_wanted` is set. */
+static struct bars count_lost_writes(const struct compare_report *report, bool is_wanted)
 {
     struct bars bars = {"acknowledged writes destroyed or offline",
                         .axis = {.label = "writes in all runs", .whole = true}};
@@ -104,21 +104,47 @@ static struct bars count_lost_writes(const struct compare_report *report, bool r
         bars.items[bars.count - 1].colour = lost.offline ? ORANGE : VERMILION;
         any_offline |= lost.offline > 0;
     }
-    return any_offline || runs_are_equal ? bars : (struct bars){0};
+    return any_offline || is_wanted ? bars : (struct bars){0};
+}
+
+static bool are_empty_or_full(const struct bars *bars)
+{
+    for (uint32_t i = 0; i < bars->count; i++)
+        if (bars->items[i].value > 0 && bars->items[i].value < bars->axis.to)
+            return false;
+    return true;
+}
+
+/* Returns true if a side with more harmed runs always has the larger amount. */
+static bool grow_with(const struct bars *amounts, const struct bars *runs)
+{
+    for (uint32_t i = 0; i < amounts->count; i++)
+        for (uint32_t k = 0; k < amounts->count; k++)
+            if (runs->items[i].value > runs->items[k].value &&
+                amounts->items[i].value <= amounts->items[k].value)
+                return false;
+    return true;
 }
 
 static struct bars choose_bars(const struct compare_report *report, const struct subject *subject)
 {
     const struct bars runs = count_runs(report, subject);
     enum harm_id id = harms_first_in_table(subject->harms);
-    if (subject->kind != SUBJECT_HARM || (id != HARM_data_lost && !are_all_equal(&runs)))
+    bool says_little = are_all_equal(&runs) || are_empty_or_full(&runs);
+    if (subject->kind != SUBJECT_HARM || (id != HARM_data_lost && !says_little))
         return runs;
-    struct bars amounts = id == HARM_data_lost ? count_lost_writes(report, are_all_equal(&runs))
-                                               : median_amounts(report, id, harm_at(id)->metric);
-    if (are_all_equal(&amounts) && harm_at(id)->partition_metric)
-        amounts = median_amounts(report, id, harm_at(id)->partition_metric);
-    bool has_split = id == HARM_data_lost && amounts.count;
-    return are_all_equal(&amounts) && !has_split ? runs : amounts;
+    if (id == HARM_data_lost) {
+        const struct bars writes = count_lost_writes(report, says_little);
+        return writes.count ? writes : runs;
+    }
+    /* With topics, the harm may be a partition's or the Raft leader's: the first that differs. */
+    bool has_partitions =
+        report->runs->sides[0].sweep.results.topics && harm_at(id)->partition_metric;
+    struct bars amounts = median_amounts(
+        report, id, has_partitions ? harm_at(id)->partition_metric : harm_at(id)->metric);
+    if (are_all_equal(&amounts) && has_partitions)
+        amounts = median_amounts(report, id, harm_at(id)->metric);
+    return are_all_equal(&amounts) || !grow_with(&amounts, &runs) ? runs : amounts;
 }
 
 const char *chart_runs_with_subject(const struct compare_report *report,
@@ -138,4 +164,28 @@ const char *chart_runs_with_subject(const struct compare_report *report,
         return NULL;
     return str("%s: %s, %s.", str_capital(bars.title), bars.items[0].text,
                report->axis_count ? "in every row" : "under both A and B");
+}
+
+bool find_run_with_subject(const struct compare_report *report, uint32_t side,
+                           const struct subject *subject, struct example_run *example)
+{
+    const struct side *own = &report->runs->sides[side];
+    const struct objective_answer *answer =
+        answer_of_subject(&report->variants[side].objectives, subject);
+    struct side_failure runs = {0};
+    if (answer) {
+        runs = (struct side_failure){answer->has_seed && answer->state == OBJECTIVE_MISSED,
+                                     answer->seed};
+    } else if (subject->kind == SUBJECT_HARM) {
+        const struct harm_runs *harm = &own->sweep.harms[harms_first_in_table(subject->harms)];
+        runs = (struct side_failure){harm->runs, harm->seed};
+    } else if (is_counted_in_runs(subject)) {
+        runs = side_failure(report->runs, side,
+                            subject->kind == SUBJECT_RULE       ? VERDICT_SAFETY
+                            : subject->kind == SUBJECT_LIVENESS ? VERDICT_LIVENESS
+                                                                : VERDICT_EXPECTATION);
+    }
+    example->scenario = own->plan;
+    example->seed = runs.seed;
+    return runs.runs && own->plan && !report->runs->lost;
 }

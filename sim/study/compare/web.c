@@ -2,41 +2,13 @@
 #include "sim/show/gnuplot/web.h"
 
 #include <math.h>
+#include <string.h>
 
+#include "sim/study/compare/cards.h"
+#include "sim/study/compare/example_run.h"
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
-
-static void add_tile(const char *title, const struct web_number sides[2], struct doc *doc)
-{
-    web_tile(doc, &(struct web_tile){title,
-                                     {{sides[0].value, str("A: %s", sides[0].label)},
-                                      {sides[1].value, str("B: %s", sides[1].label)}},
-                                     ""});
-}
-
-static struct web_number wait_of(const struct results *results)
-{
-    if (!results->waits.count)
-        return (struct web_number){"none", "no wait was measured"};
-    return (struct web_number){result_time_text(results->waits.p50), results_wait_caption(results)};
-}
-
-/* Adds the row of summary boxes: convergence, term churn, failover, and the wait of any clients. */
-static void add_tiles(const struct compare_report *report, struct doc *doc)
-{
-    const struct results *a = &report->runs->sides[0].sweep.results,
-                         *b = &report->runs->sides[1].sweep.results;
-    doc_print(doc, "<div class=\"tiles\">\n");
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-        add_tile(result_name(kind),
-                 (struct web_number[]){compare_side_result(report, 0, kind),
-                                       compare_side_result(report, 1, kind)},
-                 doc);
-    if (a->waits.count || b->waits.count)
-        add_tile(results_wait_name(a->producers ? b : a),
-                 (struct web_number[]){wait_of(a), wait_of(b)}, doc);
-    doc_print(doc, "</div>\n");
-}
+#include "sim/study/compare/subject_chart.h"
 
 /* Returns false if the subject has no bars. */
 static bool add_subject_bars(const struct compare_report *report, const char *folder,
@@ -48,9 +20,11 @@ static bool add_subject_bars(const struct compare_report *report, const char *fo
     if (sentence)
         DOC_SAY(doc, sentence);
     else if (has_bars)
-        web_figure(doc,
-                   &(struct web_figure){folder, str("%s" BARS_SUFFIX, name), text_of(&bars.title),
-                                        "The result that the verdict names first."});
+        web_figure(
+            doc, &(struct web_figure){folder, str("%s" BARS_SUFFIX, name), text_of(&bars.title),
+                                      compare_pair_judgement(report).subject.kind == SUBJECT_TIMEOUT
+                                          ? "A timeout that is too short replaces more leaders."
+                                          : "The result that the verdict names first."});
     diagram_close(&bars);
     return has_bars;
 }
@@ -90,7 +64,7 @@ static void add_distribution_charts(const struct comparison *c, const char *fold
                      str("%s has no finished sample, and so no curve.", side ? "B" : "A"));
     web_figure(doc, &(struct web_figure){folder, str("%s" CURVES_SUFFIX, name), metric,
                                          strs_join(caption, " ")});
-    if (c->changes[CHANGE_P90].bounded)
+    if (c->samples[0].count >= RESULT_P99_SAMPLES && c->samples[1].count >= RESULT_P99_SAMPLES)
         web_figure(doc,
                    &(struct web_figure){
                        folder, name, metric,
@@ -98,12 +72,22 @@ static void add_distribution_charts(const struct comparison *c, const char *fold
                        "intervals. A curve stops where there are too few runs for an interval."});
 }
 
+/* Returns "network loss = 10%" for a row of a study with one parameter. */
+static const char *only_setting(const struct compare_report *report, uint32_t side)
+{
+    return parameter_setting_text(report->axes, report->variants[side].values[0]);
+}
+
 bool draw_comparison_objectives(const struct compare_report *report, struct objective_charts charts,
                                 struct doc *page, struct error *error)
 {
-    struct charted_configurations settings = {.count = report->side_count};
+    struct charted_configurations settings = {.count = report->side_count, .varied = charts.varied};
+    bool has_room = report->axis_count == 1 && !report->first_row;
+    for (uint32_t side = 0; has_room && side < report->side_count; side++)
+        has_room = strlen(only_setting(report, side)) < sizeof settings.names->text;
     for (uint32_t side = 0; side < report->side_count; side++) {
-        settings.names[side] = side_name(report, side);
+        snprintf(settings.names[side].text, sizeof settings.names->text, "%s",
+                 has_room ? only_setting(report, side) : side_name(report, side).text);
         settings.answers[side] = &report->variants[side].objectives;
     }
     settings.first = charts.subject;
@@ -119,9 +103,12 @@ static bool write_index_html(const struct compare_report *report, const char *fo
     struct doc doc = {.format = DOC_HTML};
     compare_print_head(report, &doc);
     compare_notes(report, &doc);
-    add_tiles(report, &doc);
     const struct subject subject = compare_pair_judgement(report).subject;
-    const struct objective_charts objectives = {&subject, folder, name};
+    add_result_cards(&subject,
+                     (struct card_side[]){card_side_of_sweep(&report->runs->sides[0].sweep),
+                                          card_side_of_sweep(&report->runs->sides[1].sweep)},
+                     2, &doc);
+    const struct objective_charts objectives = {&subject, folder, name, "setting"};
     const struct comparison *c = comparison_to_chart(report);
     bool of_objective = subject.kind == SUBJECT_OBJECTIVE, drawn = true, has_curves = false;
     doc_print(&doc, "<div class=\"figures\">\n");
@@ -131,15 +118,20 @@ static bool write_index_html(const struct compare_report *report, const char *fo
         has_curves = !add_subject_bars(report, folder, name, &doc);
     if (has_curves)
         add_distribution_charts(c, folder, name, &doc);
+    struct example_run example = {.settings = "under B", folder, str("%s" EXAMPLE_SUFFIX, name)};
+    if (find_run_with_subject(report, 1, &subject, &example))
+        drawn &= draw_example_run(example, &doc, error) != DRAWN_FAILED;
     doc_print(&doc, "</div>\n");
     DOC_SECTION(&doc, "Convergence, term churn and failover", .anchor = "results");
+    DOC_SAY(&doc, "This table counts every election and outage, by its cause. The cards count only "
+                  "the longest of each run.");
     compare_print_results(report, &doc);
     DOC_SECTION(&doc, "What changed", .anchor = "changes");
     doc_print(&doc, "<div class=\"figures\">\n");
     if (!has_curves && has_moved(c))
         add_distribution_charts(c, folder, name, &doc);
     if (!of_objective)
-        drawn = draw_comparison_objectives(report, objectives, &doc, error);
+        drawn &= draw_comparison_objectives(report, objectives, &doc, error);
     doc_print(&doc, "</div>\n");
     compare_details(report, &doc);
     DOC_SECTION(&doc, "What was compared", .anchor = "sides");
@@ -161,6 +153,7 @@ void compare_declare_files(struct out_folder *folder, const char *name)
     draw_file_names(&folder->declared, name);
     draw_file_names(&folder->declared, str("%s" CURVES_SUFFIX, name));
     draw_file_names(&folder->declared, str("%s" BARS_SUFFIX, name));
+    draw_file_names(&folder->declared, str("%s" EXAMPLE_SUFFIX, name));
 }
 
 enum drawn write_comparison_html(const void *report, const char *folder, const char *name,

@@ -20,7 +20,12 @@ struct canvas {
     enum drawn drawn;
     uint32_t along; /* the parameter on the x axis, or NO_AXIS if rows are drawn as lanes */
     struct diagram diagram;
-    struct strs notes;     /* of the diagram */
+    struct strs notes;    /* of the diagram */
+    struct shown_metric { /* the results that have a chart on the page */
+        const char *title, *values;
+    } * shown;
+    size_t shown_count;
+    struct strs repeats;   /* sentences on the results whose chart would repeat one of those */
     struct strs constants; /* the results that have one value, and so no chart on the page */
 };
 
@@ -393,6 +398,26 @@ static const char *only_value(const struct matrix *matrix, const struct metric_s
     return first;
 }
 
+/* Returns true if the page has no chart with the same figures yet. */
+static bool claim_chart(struct canvas *canvas, const struct metric_series *metric)
+{
+    struct strs cells = {0};
+    for (uint32_t row = 0; row < canvas->matrix->table.count; row++)
+        for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++)
+            strs_add(&cells,
+                     table_format_statistic(metric->values[row][statistic], metric->is_time));
+    const struct shown_metric own = {metric->title, strs_join(cells, ";")};
+    for (size_t i = 0; i < canvas->shown_count; i++)
+        if (strcmp(canvas->shown[i].values, own.values) == 0) {
+            strs_add(&canvas->repeats,
+                     str("In every row, %s equals %s.", own.title, canvas->shown[i].title));
+            return false;
+        }
+    canvas->shown = str_scope_grow(canvas->shown, canvas->shown_count, sizeof own);
+    canvas->shown[canvas->shown_count++] = own;
+    return true;
+}
+
 /* Mentions the intervals only if some point lacks one. */
 static const char *metric_caption(const struct canvas *canvas, const struct metric_series *metric)
 {
@@ -414,6 +439,7 @@ static const char *metric_caption(const struct canvas *canvas, const struct metr
 static void draw_metric_charts(struct canvas *canvas, const struct metric_series *metric)
 {
     const char *value = only_value(canvas->matrix, metric);
+    bool is_shown = !value && claim_chart(canvas, metric);
     bool is_main = metric == metric_with_plain_file_name(canvas->matrix);
     const char *key = metric->in_table || metric->named ? metric->key : "headline";
     bool has_lanes = canvas->along == NO_AXIS;
@@ -427,7 +453,7 @@ static void draw_metric_charts(struct canvas *canvas, const struct metric_series
             fill_line_chart(canvas, metric, statistic, apart ? statistic : STATISTIC_TAIL);
         const char *suffix =
             JOIN("-", is_main ? "" : key, statistic ? metric->names[statistic] : "");
-        draw_chart_into_page(canvas, suffix, value ? NULL : metric_caption(canvas, metric));
+        draw_chart_into_page(canvas, suffix, is_shown ? metric_caption(canvas, metric) : NULL);
     }
     if (value && metric->values[0][STATISTIC_TYPICAL].known)
         strs_add(&canvas->constants, str("%s (%s)", metric->title, value));
@@ -445,6 +471,7 @@ static void draw_distributions(struct canvas *canvas)
     uint32_t shown = rows < COLOURS ? rows : COLOURS;
     const char *what = matrix->of_cold_starts ? "cold start" : "failover";
     struct extent extent = NO_EXTENT;
+    bool stops_short = false;
     set_title(canvas, what, "distribution");
     for (uint32_t i = 0; i < shown; i++) {
         uint32_t row = shown > 1 ? i * (rows - 1) / (shown - 1) : 0;
@@ -453,6 +480,7 @@ static void draw_distributions(struct canvas *canvas)
                                                      : matrix_failover_curve(matrix, row, longest);
         if (!curve || isinf(curve[0]))
             continue;
+        stops_short |= !isfinite(curve[CURVE_POINTS - 1]);
         struct series *series =
             diagram_add(diagram, SERIES_LINE, (enum colour)i, matrix_row_name(canvas->matrix, row));
         for (size_t percent = 0; percent < CURVE_POINTS && isfinite(curve[percent]); percent++) {
@@ -463,8 +491,10 @@ static void draw_distributions(struct canvas *canvas)
     strs_add(&canvas->notes, IF(shown < rows, "%u of %u rows", shown, rows));
     diagram->x = value_axis(what, true, extent);
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
-    draw_chart_into_page(canvas, "curves",
-                         "A curve stops short of 100 % if some runs ended before recovery.");
+    draw_chart_into_page(
+        canvas, "curves",
+        SENTENCES("Each curve is one row of the table.",
+                  IF(stops_short, "It stops short of 100 %% if some runs ended before recovery.")));
 }
 
 /* ---- a heat map of two parameters ---- */
@@ -499,7 +529,7 @@ static double heat_colour(double share)
 }
 
 /* Adds a coloured, labelled cell for each parameter combination, framed if it has a harm or
- * failure. Parameter `across` is on the x axis. Also adds the time unit to the title. */
+ * failure. Parameter `across` is on the x axis. Also adds the time unit to the notes. */
 static void add_heat_map_cells(struct canvas *canvas, const struct metric_series *metric,
                                uint32_t across)
 {
@@ -512,7 +542,7 @@ static void add_heat_map_cells(struct canvas *canvas, const struct metric_series
     /* Drop the notes on bands and triangles that make_metric_axis_and_notes added: a heat map has
      * neither, and shows a lower bound as ">=". */
     canvas->notes = (struct strs){0};
-    text_add(&diagram->title, "%s", !metric->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
+    strs_add(&canvas->notes, IF(metric->is_time, "times in %s", unit > 1 ? "seconds" : "ms"));
     diagram_add(diagram, SERIES_CELLS, SKY, NULL);
     diagram_add(diagram, SERIES_LABELS, BLACK, NULL);
     for (uint32_t row = 0; row < canvas->matrix->table.count; row++) {
@@ -613,13 +643,22 @@ static void draw_runs_with_subject(struct canvas *canvas, const struct subject *
     diagram_close(&bars);
 }
 
+/* Returns words such as "value of network loss". */
+static const char *describe_varied(const struct matrix *matrix)
+{
+    struct strs titles = {0};
+    for (uint32_t i = 0; i < matrix->report->axis_count; i++)
+        strs_add(&titles, table_key_title(&matrix->table, i));
+    return str("value of %s", strs_join(titles, " / "));
+}
+
 enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const char *name,
                        struct doc *page, struct error *error)
 {
     struct canvas canvas = {matrix, matrix->report, folder, name,
                             page,   error,          DRAWN,  .along = choose_x_parameter(matrix)};
     const struct subject subject = matrix_judgement(matrix).subject;
-    const struct objective_charts objectives = {&subject, folder, name};
+    const struct objective_charts objectives = {&subject, folder, name, describe_varied(matrix)};
     const struct metric_series *first = first_metric(matrix, &subject);
     bool missed = subject.kind == SUBJECT_OBJECTIVE;
     doc_print(page, "<div class=\"figures\">\n");
@@ -642,8 +681,9 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     bool drawn = canvas.drawn != DRAWN_FAILED &&
                  (missed || draw_comparison_objectives(matrix->report, objectives, page, error));
     doc_print(page, "</div>\n");
-    DOC_SAY(page,
-            IF(canvas.constants.count, "The same in every row: %s.", strs_and(canvas.constants)));
+    DOC_SAY(page, SENTENCES(IF(canvas.constants.count, "The same in every row: %s.",
+                               strs_and(canvas.constants)),
+                            strs_join(canvas.repeats, " ")));
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 

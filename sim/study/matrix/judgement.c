@@ -77,8 +77,7 @@ static struct judgement judge_row(const struct matrix *matrix, uint32_t row)
     return judgement_around(own, own.word, ends_with(reason, ".") ? reason : str("%s.", reason));
 }
 
-/* The verdict stands above the table, so it names the parameters too. */
-static const char *settings_of_side(const struct compare_report *report, uint32_t side)
+const char *settings_of_side(const struct compare_report *report, uint32_t side)
 {
     struct strs settings = {0};
     for (uint32_t i = 0; i < report->axis_count; i++)

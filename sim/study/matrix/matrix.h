@@ -249,6 +249,8 @@ enum judgement_word matrix_row_word(const struct matrix *matrix, uint32_t row);
 struct judgement matrix_judgement(const struct matrix *matrix);
 /* Returns the row whose problem the judgement names. */
 uint32_t matrix_deciding_row(const struct matrix *matrix);
+/* Returns words such as "network loss = 10%", for sentences that stand apart from the table. */
+const char *settings_of_side(const struct compare_report *report, uint32_t side);
 
 /* ---- charts.c ---- */
 

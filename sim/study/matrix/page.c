@@ -110,6 +110,9 @@ static void print_head(const struct matrix *matrix, struct doc *doc)
                         .changes_title = "Varied",
                         .command = text_of(&matrix->table.rows[row].command)};
     uint32_t side = report->first_row + row;
+    if (doc->format == DOC_HTML) /* a page lists the settings, some of which vary */
+        head.ran = str("%s. With %s: %s", seeds, settings_of_side(report, side),
+                       scenario_subject(scenario, "", doc->format));
     bool is_compared = report->judged && side > 0 && runs_are_complete(report->runs);
     if (is_compared && !*head.command)
         head.command = compare_next_command(report, side);

@@ -100,10 +100,8 @@ bool is_vertical_line(const struct drawn_samples *samples, const struct axis *x)
 const char *sample_range_text(const struct drawn_samples *samples, const struct axis *x)
 {
     const char *ends[2];
-    for (size_t i = 0; i < 2; i++) {
-        double value = samples->items[i * (samples->count - 1)];
-        ends[i] = x->time ? str_span_ms(value) : str_number(value, 4);
-    }
+    for (size_t i = 0; i < 2; i++)
+        ends[i] = axis_value_text(x, samples->items[i * (samples->count - 1)]);
     return strcmp(ends[0], ends[1]) == 0 ? ends[0] : str("between %s and %s", ends[0], ends[1]);
 }
 

@@ -21,8 +21,8 @@ enum chart_answer { ANSWERS_DETAIL, ANSWERS_WHAT, ANSWERS_WHEN, ANSWERS_HOW, ANS
 /* What a page says about a chart. */
 struct chart_words {
     const char *caption;
-    /* If the chart has only one value, the page has this instead. It is "" if the verdict already
-     * gives that value, and NULL if the chart is shown. */
+    /* If the chart has only one value, the page has this instead. It is "" if the page needs
+     * neither, and NULL if the chart is shown. */
     const char *sentence;
 };
 
@@ -113,6 +113,7 @@ struct scatter {
     size_t count, room;
     uint64_t hidden; /* runs of a large sweep that are left out, because a dot covers them */
     struct axis x, y;
+    const char *sentence; /* replaces the plot on the page if that shows one value; or NULL */
 };
 /* Loads one dot per run from the results file. If there are more than DOTS_MAX, overlapping dots
  * are dropped. The caller frees the dots. */

@@ -67,9 +67,11 @@ static void add_run_picker(const struct report_page *report_page, const struct s
 
 static void add_outage_length(const struct worst *worst, struct doc *doc)
 {
-    doc_print(doc, ": %s without %s",
+    doc_print(doc, ": %s %s",
               result_time_text((struct result_time){true, worst->open, .ms = worst->ms}),
-              worst->of_partition ? "an acknowledgement" : "a working leader");
+              worst->of_partition ? str("of partition outage or %s wait",
+                                        worst->with_consumers ? "client" : "producer")
+                                  : "without a working leader");
 }
 
 /* Writes the report's section on individual runs: the scatter plot, links to the runs that have a
@@ -78,9 +80,10 @@ void part_runs(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
     struct scatter scatter = load_scatter_plot_dots(study);
-    bool drawn = report_page->drawn && scatter.count;
+    bool drawn = report_page->drawn && scatter.count && !scatter.sentence;
     if (drawn)
         add_run_picker(report_page, &scatter, doc);
+    DOC_SAY(doc, scatter.sentence);
     doc_print(doc, "<h3>Runs with a timeline</h3>\n<ul>\n");
     for (uint32_t i = 0; i < study->kept_count; i++) {
         doc_print(doc, "<li>");

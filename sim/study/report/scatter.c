@@ -1,6 +1,7 @@
 /* Reads each run's seed and longest outage, for the scatter plot and for the page's script. */
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/study/report/chart.h"
 #include "sim/study/sweep/passed.h"
@@ -27,7 +28,7 @@ static const char *choose_y_axis_sql(const struct sweep *sweep, const char **lab
         return "max(coalesce(\"partition.longest_outage_ms\", 0), coalesce(\"produce.stall_ms\", "
                "0))";
     }
-    *label = "longest outage of the run";
+    *label = "longest outage";
     return "coalesce(\"outage.longest_ms\", 0)";
 }
 
@@ -55,6 +56,22 @@ static void drop_overlapping_dots(struct scatter *scatter)
     scatter->hidden = scatter->count - count;
     scatter->count = count;
     free(taken);
+}
+
+/* Returns a sentence if the dots differ in neither their rounded time nor their colour. */
+static const char *describe_equal_dots(const struct scatter *scatter, const char *label)
+{
+    const struct dot *least = scatter->dots, *most = scatter->dots;
+    for (const struct dot *dot = scatter->dots; dot < scatter->dots + scatter->count; dot++) {
+        if (dot->failed != scatter->dots->failed)
+            return NULL;
+        least = dot->ms < least->ms ? dot : least;
+        most = dot->ms > most->ms ? dot : most;
+    }
+    const char *time = str_span_ms(least->ms);
+    return strcmp(time, str_span_ms(most->ms)) == 0
+               ? str("In every run, the %s was %s.", label, time)
+               : NULL;
 }
 
 /* Fits the x axis to the dots' seeds and the y axis, named `label`, to their durations. */
@@ -97,8 +114,10 @@ struct scatter load_scatter_plot_dots(const struct study *study)
     }
     sqlite3_finalize(row);
     free(passed.items);
-    if (scatter.count)
+    if (scatter.count) {
         fit_axes(&scatter, label);
+        scatter.sentence = describe_equal_dots(&scatter, label);
+    }
     if (scatter.count > DOTS_MAX)
         drop_overlapping_dots(&scatter);
     return scatter;

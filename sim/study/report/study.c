@@ -70,6 +70,7 @@ static void find_groups(struct study *study)
     for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
         add_group(study, "failover", cause_name(cause),
                   (struct group){.words = cause_info(cause)->when, .loss = true});
+    study->only_resumed = study->group_count == 0 && results_main_failover(&study->sweep.results);
     if (study->group_count == 0)
         add_group(study, "startup", "",
                   (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});

@@ -54,6 +54,8 @@ struct study {
     struct sweep_report report;
     struct group groups[GROUPS_MAX]; /* of partitions, then of the cluster; the slowest first */
     uint32_t group_count;
+    /* There were outages, but none had an election, so the only group is the cold start. */
+    bool only_resumed;
     const char *compared;       /* the metric that `others` are compared by, or NULL */
     const char *compared_words; /* "after a crash" */
     struct run *worst;          /* the least seed of the gravest failure, else the longest outage */

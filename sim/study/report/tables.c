@@ -2,13 +2,16 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/study/compare/cards.h"
 #include "sim/study/report/parts.h"
 
 /* ---- the three results ---- */
 
 void part_tiles(const struct report_page *report_page, struct doc *doc)
 {
-    web_result_tiles(doc, &report_page->study->sweep.results);
+    const struct subject subject = sweep_judgement(&report_page->study->report).subject;
+    const struct card_side side = card_side_of_sweep(&report_page->study->sweep);
+    add_result_cards(&subject, &side, 1, doc);
 }
 
 /* All that the terminal says of a result. */
@@ -58,6 +61,11 @@ void part_times(const struct report_page *report_page, struct doc *doc)
     add_result(study, RESULT_FAILOVER, doc);
     add_result(study, RESULT_CONVERGENCE, doc);
     add_outage_lines(study, doc);
+    if (study->only_resumed) {
+        DOC_SAY(doc, "No outage ended in an election, so there are no phases to show.");
+        add_pictures(report_page, PLACE_TIMES, doc);
+        return;
+    }
     doc_print(doc,
               "<p>The tables are in ms, with the 95 %% confidence interval below each figure. An "
               "outage that has not ended counts as longer than all others.</p>\n"

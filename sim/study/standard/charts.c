@@ -1,13 +1,19 @@
-/* Draws bar charts with one bar per fault: the clients' longest wait, and each objective. */
+/* Draws the charts of the standard faults: the subject of the verdict, and a bar per fault for the
+ * clients' longest wait and for each objective. */
 #include <math.h>
+#include <string.h>
 
 #include "sim/show/objectives.h"
+#include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
+#include "sim/study/compare/subject_chart.h"
 #include "sim/study/standard/compare.h"
 #include "sim/study/standard/parts.h"
 #include "sim/study/standard/print.h"
 
 #define WAITS_NAME "waits"
+#define CHANGE_NAME "change"
+#define EXAMPLE_NAME "worst-run"
 #define OBJECTIVE_NAME "objective-%u"
 /* The bar of a time that did not end by itself is this much longer than the longest other. */
 #define ENDLESS_BAR 1.2
@@ -25,6 +31,8 @@ struct canvas {
 void declare_fault_chart_files(struct out_folder *folder)
 {
     draw_file_names(&folder->declared, WAITS_NAME);
+    draw_file_names(&folder->declared, CHANGE_NAME);
+    draw_file_names(&folder->declared, EXAMPLE_NAME);
     for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
         draw_file_names(&folder->declared, str(OBJECTIVE_NAME, i));
 }
@@ -46,7 +54,7 @@ static uint32_t count_lanes(const struct standard *standard, const struct standa
 /* Returns an empty bar chart with one lane per fault. */
 static struct diagram new_fault_diagram(const struct standard *standard, struct axis x)
 {
-    enum { LANE_PIXELS = 36 };
+    enum { LANE_PIXELS = 42 };
     uint32_t lanes = count_lanes(standard, standard->end);
     struct diagram diagram = {
         .x = x, .y = {.label = "", .lanes = true, .to = lanes}, .height = lanes * LANE_PIXELS};
@@ -58,34 +66,48 @@ static struct diagram new_fault_diagram(const struct standard *standard, struct 
 struct bar {
     struct value value;
     const char *value_text;
-    enum light light;
+    enum colour colour;
     const char *meaning; /* what the colour means, for the legend */
+    /* The same under A, in a comparison. The text is NULL if there is none. */
+    struct value before;
+    const char *before_text;
 };
 
-/* Adds the labelled bar of one fault, and a legend entry if the bar's colour is new. */
+static void add_to_legend(struct diagram *diagram, enum colour colour, const char *meaning)
+{
+    for (size_t i = 0; i < diagram->count; i++)
+        if (diagram->series[i].name && diagram->series[i].colour == colour)
+            return;
+    diagram_add(diagram, SERIES_BOXES, colour, meaning);
+}
+
+/* Adds the labelled bar of one fault, and a thin one for A below it. */
 static void add_bar(struct diagram *diagram, const struct standard *standard,
                     const struct standard_row *row, struct bar bar)
 {
-    static const enum colour colours[] = {
-        [LIGHT_GREEN] = GREEN, [LIGHT_AMBER] = ORANGE, [LIGHT_RED] = VERMILION};
-    bool in_key = false;
-    for (size_t i = 0; i < diagram->count; i++)
-        in_key |= diagram->series[i].name && diagram->series[i].colour == colours[bar.light];
-    if (!in_key)
-        diagram_add(diagram, SERIES_BOXES, colours[bar.light], bar.meaning);
-    const char *words = str("%s: %s", row->fault.title, bar.value_text);
-    bar_add(diagram, diagram->y.to - count_lanes(standard, row), bar.value, colours[bar.light],
-            words);
+    double top = diagram->y.to - count_lanes(standard, row);
+    bool differs = bar.before_text && strcmp(bar.before_text, bar.value_text) != 0;
+    add_to_legend(diagram, bar.colour, bar.meaning);
+    bar_add(diagram, top, bar.value, bar.colour,
+            str("%s: %s%s", row->fault.title, bar.value_text,
+                IF(differs, " (A had %s)", bar.before_text)));
+    if (!bar.before.known || !isfinite(bar.before.number))
+        return;
+    add_to_legend(diagram, BLUE, "thin bar: A");
+    series_add_row(diagram_add(diagram, SERIES_BOXES, BLUE, NULL),
+                   (double[]){0, bar.before.number, top - .98, top - .87}, 4);
+    diagram->x.to = fmax(diagram->x.to, bar.before.number);
 }
 
-/* Draws the diagram, adds it to the page, and closes it. */
+/* Draws the diagram, adds it to the page unless `caption` is NULL, and closes it. */
 static enum drawn draw_chart(const struct canvas *canvas, struct diagram *diagram, const char *name,
                              const char *caption)
 {
     diagram->x.to = diagram->x.to > 0 ? diagram->x.to * 1.06 : 1;
     enum drawn drawn = diagram_draw(diagram, canvas->folder, name, canvas->error);
-    web_figure(canvas->page,
-               &(struct web_figure){canvas->folder, name, text_of(&diagram->title), caption});
+    if (caption)
+        web_figure(canvas->page,
+                   &(struct web_figure){canvas->folder, name, text_of(&diagram->title), caption});
     diagram_close(diagram);
     return drawn;
 }
@@ -101,14 +123,56 @@ static const struct compared_fault *compared_fault_of(const struct canvas *canva
     return NULL;
 }
 
-/* In a comparison, a bar is B's wait, and has the colour of the change. */
+/* Returns A's row for this row of B, or NULL unless the page compares two that differ. */
+static const struct standard_row *row_before(const struct canvas *canvas,
+                                             const struct standard_row *row)
+{
+    const struct compared_fault *compared = compared_fault_of(canvas, row);
+    return compared && compared->a != row ? compared->a : NULL;
+}
+
+static struct result_time longest_wait(const struct standard_row *row)
+{
+    return row ? row->outcome.sweep.results.waits.longest : (struct result_time){0};
+}
+
+static struct value wait_bar_length(struct result_time wait, double widest_ms)
+{
+    return (struct value){.known = wait.known,
+                          .number =
+                              wait.at_least && widest_ms > 0 ? ENDLESS_BAR * widest_ms : wait.ms};
+}
+
+/* Returns true if the chart of an objective already has each fault's longest wait. */
+static bool has_objective_on_waits(const struct standard *standard)
+{
+    const struct objective_answers *answers = standard_faults_objectives(standard);
+    for (uint32_t i = 0; i < answers->count; i++)
+        if (strcmp(answers->items[i].objective->text, RESULTS_WAIT) == 0)
+            return true;
+    return false;
+}
+
+/* Returns a bar with the colour of the row's verdict or, in a comparison, of the change. */
+static struct bar coloured_bar(const struct canvas *canvas, const struct standard_row *row)
+{
+    static const struct bar of_light[] = {[LIGHT_GREEN] = {.colour = GREEN, "PASS"},
+                                          [LIGHT_AMBER] = {.colour = ORANGE, "WARN"},
+                                          [LIGHT_RED] = {.colour = VERMILION, "FAIL"}};
+    const struct compared_fault *fault = compared_fault_of(canvas, row);
+    if (fault ? fault->result.gate == VERDICT_UNDECIDED : row->verdict == STANDARD_UNDECIDED)
+        return (struct bar){.colour = PURPLE, "undecided"};
+    if (!fault)
+        return of_light[canvas->standard->table.rows[row - canvas->standard->rows].light];
+    if (fault->result.gate != VERDICT_PASS)
+        return (struct bar){.colour = VERMILION, "the change fails"};
+    return traffic_light_of_fault(fault) == LIGHT_GREEN
+               ? (struct bar){.colour = GREEN, "the change passes"}
+               : (struct bar){.colour = ORANGE, "warning"};
+}
+
 static enum drawn draw_wait_chart(const struct canvas *canvas)
 {
-    static const char *const meanings[] = {
-        [LIGHT_GREEN] = "PASS", [LIGHT_AMBER] = "WARN", [LIGHT_RED] = "FAIL or UNDECIDED"};
-    static const char *const meanings_of_change[] = {[LIGHT_GREEN] = "the change passes",
-                                                     [LIGHT_AMBER] = "warning",
-                                                     [LIGHT_RED] = "the change does not pass"};
     const struct standard *standard = canvas->standard;
     struct diagram diagram =
         new_fault_diagram(standard, (struct axis){.label = "wait", .time = true});
@@ -116,70 +180,126 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
     double widest_ms = 0;
     bool has_endless = false;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        if (has_lane(row) && !row->outcome.sweep.results.waits.unended)
-            widest_ms = fmax(widest_ms, row->outcome.sweep.results.waits.longest.ms);
-    for (uint32_t i = 0; i < standard->table.count; i++) {
-        const struct standard_row *row = &standard->rows[i];
+        for (int is_b = 0; is_b < 2 && has_lane(row); is_b++) {
+            const struct result_time wait = longest_wait(is_b ? row : row_before(canvas, row));
+            has_endless |= wait.at_least;
+            widest_ms = wait.at_least ? widest_ms : fmax(widest_ms, wait.ms);
+        }
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         if (!has_lane(row))
             continue;
-        struct result_time wait = row->outcome.sweep.results.waits.longest;
-        const struct compared_fault *compared = compared_fault_of(canvas, row);
-        has_endless |= wait.at_least;
-        enum light light =
-            compared ? traffic_light_of_fault(compared) : standard->table.rows[i].light;
-        const char *before = IF(compared && compared->a && compared->a != row, " (A had %s)",
-                                result_time_text(compared->a->outcome.sweep.results.waits.longest));
-        add_bar(&diagram, standard, row,
-                (struct bar){
-                    {.known = wait.known,
-                     .number = wait.at_least && widest_ms > 0 ? ENDLESS_BAR * widest_ms : wait.ms},
-                    str("%s%s", result_time_text(wait), before),
-                    light,
-                    (compared ? meanings_of_change : meanings)[light]});
+        const struct standard_row *before = row_before(canvas, row);
+        struct bar bar = coloured_bar(canvas, row);
+        bar.value = wait_bar_length(longest_wait(row), widest_ms);
+        bar.value_text = result_time_text(longest_wait(row));
+        bar.before = wait_bar_length(longest_wait(before), widest_ms);
+        bar.before_text = before ? result_time_text(longest_wait(before)) : NULL;
+        add_bar(&diagram, standard, row, bar);
     }
-    return draw_chart(
-        canvas, &diagram, WAITS_NAME,
+    const char *caption =
         SENTENCES("Each bar is the longest wait in any run.",
-                  IF(has_endless, "One that did not end by itself may not be to scale.")));
+                  IF(has_endless, "One that did not end by itself may not be to scale."));
+    return draw_chart(canvas, &diagram, WAITS_NAME,
+                      has_objective_on_waits(standard) ? NULL : caption);
+}
+
+static bool is_endless(const struct objective_answer *answer)
+{
+    return answer && answer->limit->time && answer->state == OBJECTIVE_MISSED &&
+           (!answer->value.known || !isfinite(answer->value.number));
+}
+
+static struct value objective_bar_length(const struct objective_answer *answer, double widest)
+{
+    if (!answer)
+        return (struct value){.known = false};
+    return is_endless(answer) ? value_of(ENDLESS_BAR * widest) : answer->value;
+}
+
+static const struct objective_answer *answer_before(const struct canvas *canvas,
+                                                    const struct standard_row *row,
+                                                    const struct objective_answer *wanted)
+{
+    const struct standard_row *before = row_before(canvas, row);
+    return before ? row_answer(before, wanted) : NULL;
 }
 
 static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t position)
 {
-    static const enum light lights[] = {[OBJECTIVE_MET] = LIGHT_GREEN,
-                                        [OBJECTIVE_UNDECIDED] = LIGHT_AMBER,
-                                        [OBJECTIVE_MISSED] = LIGHT_RED};
+    static const enum colour colours[] = {
+        [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
     const struct standard *standard = canvas->standard;
     const struct objective_answer *first = &standard_faults_objectives(standard)->items[position];
-    const struct bound *limit = first->limit;
-    struct diagram diagram = new_fault_diagram(
-        standard, (struct axis){.label = "value", .time = limit->time, .to = limit->number});
+    struct diagram diagram = new_fault_diagram(standard, objective_axis(first));
     text_add(&diagram.title, "%s", objective_name_text(first));
-    double widest = limit->number;
+    double widest = first->limit->number;
     bool has_endless = false;
-    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
-        const struct objective_answer *answer = row_answer(row, first);
-        if (answer && answer->value.known && isfinite(answer->value.number))
-            widest = fmax(widest, answer->value.number);
-    }
-    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
-        const struct objective_answer *answer = row_answer(row, first);
-        if (!answer)
-            continue;
-        struct value value = answer->value;
-        if (limit->time && answer->state == OBJECTIVE_MISSED &&
-            (!value.known || !isfinite(value.number))) {
-            value = (struct value){.known = true, .number = ENDLESS_BAR * widest};
-            has_endless = true;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        for (int is_b = 0; is_b < 2; is_b++) {
+            const struct objective_answer *answer =
+                is_b ? row_answer(row, first) : answer_before(canvas, row, first);
+            has_endless |= is_endless(answer);
+            if (answer && answer->value.known && isfinite(answer->value.number))
+                widest = fmax(widest, answer->value.number);
         }
-        add_bar(&diagram, standard, row,
-                (struct bar){value, answer->value_text, lights[answer->state],
-                             objective_state_name(answer->state)});
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        const struct objective_answer *answer = row_answer(row, first),
+                                      *before = answer_before(canvas, row, first);
+        if (answer)
+            add_bar(&diagram, standard, row,
+                    (struct bar){
+                        objective_bar_length(answer, widest), answer->value_text,
+                        colours[answer->state],
+                        JOIN(" ", IF(canvas->comparison, "B"), objective_state_name(answer->state)),
+                        objective_bar_length(before, widest), before ? before->value_text : NULL});
     }
-    diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
+    diagram_mark(&diagram, (double[]){first->limit->number, diagram.y.to}, BLACK, "limit");
     return draw_chart(
         canvas, &diagram, str(OBJECTIVE_NAME, position + 1),
         SENTENCES("The vertical line is the objective's limit.",
                   IF(has_endless, "A time that did not end by itself is not to scale.")));
+}
+
+/* Draws the result by which this fault decided: an amount as bars, and a time as curves. */
+static enum drawn draw_deciding_metric(const struct canvas *canvas,
+                                       const struct compared_fault *fault)
+{
+    const char *const names[] = {"A", "B"};
+    const struct comparison *c = comparison_to_chart(&fault->report);
+    const struct result_summary summary = summarise_main_result(&fault->report);
+    struct diagram diagram = {0};
+    chart_both_amounts(&summary, names, &diagram);
+    text_add(&diagram.title, "%s: %s", str_capital(fault->b->fault.title),
+             diagram.count ? summary.title : chart_metric_name(c));
+    text_add(&diagram.note, "%s", str_counted(fault->report.runs->done, "seed"));
+    if (!diagram.count)
+        chart_both_curves(c, names, names, &diagram);
+    if (diagram.count)
+        return draw_chart(canvas, &diagram, CHANGE_NAME, "The result that the verdict names.");
+    diagram_close(&diagram);
+    return DRAWN;
+}
+
+/* Draws a subject that the bars do not show: a changed metric, or the timeline of a run with the
+ * harm or failure. */
+static enum drawn draw_subject(const struct canvas *canvas, const struct subject *subject)
+{
+    const struct compared_fault *fault =
+        canvas->comparison ? deciding_fault(canvas->comparison) : NULL;
+    if (subject->kind == SUBJECT_METRIC)
+        return draw_deciding_metric(canvas, fault);
+    if (!is_counted_in_runs(subject))
+        return DRAWN;
+    const struct standard_row *row = fault ? fault->b : deciding_row(canvas->standard);
+    const struct harm_runs *harm =
+        subject->harms ? &row->outcome.sweep.harms[harms_first_in_table(subject->harms)] : NULL;
+    if (row->outcome.crashes.runs || (harm && !harm->runs))
+        return DRAWN;
+    return draw_example_run(
+        (struct example_run){&row->scenario, harm ? harm->seed : row->seed,
+                             str("of \"%s\"%s", row->fault.title, IF(fault, " under B")),
+                             canvas->folder, EXAMPLE_NAME},
+        canvas->page, canvas->error);
 }
 
 enum drawn draw_fault_charts(const struct standard *standard,
@@ -187,20 +307,16 @@ enum drawn draw_fault_charts(const struct standard *standard,
                              struct doc *page, struct error *error)
 {
     const struct canvas canvas = {standard, comparison, folder, page, error};
-    enum drawn drawn = DRAWN;
     const struct objective_answers *objectives = standard_faults_objectives(standard);
     const struct subject subject = comparison ? fault_comparison_judgement(comparison).subject
                                               : standard_faults_judgement(standard).subject;
     const struct objective_answer *first = answer_of_subject(objectives, &subject);
-    bool has_waits = count_lanes(standard, standard->end) > 0;
-    bool waits_lead = subject.kind != SUBJECT_NONE && !first;
     doc_print(page, "<div class=\"figures\">\n");
-    if (has_waits && waits_lead)
-        drawn = draw_wait_chart(&canvas);
+    enum drawn drawn = draw_subject(&canvas, &subject);
     for (uint32_t i = 0; drawn != DRAWN_FAILED && i < objectives->count; i++)
         drawn = draw_objective_chart(
             &canvas, ((first ? (uint32_t)(first - objectives->items) : 0) + i) % objectives->count);
-    if (drawn != DRAWN_FAILED && has_waits && !waits_lead)
+    if (drawn != DRAWN_FAILED && count_lanes(standard, standard->end))
         drawn = draw_wait_chart(&canvas);
     doc_print(page, "</div>\n");
     return drawn;

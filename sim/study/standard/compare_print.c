@@ -169,12 +169,16 @@ static struct subject fault_result_subject(const struct compared_fault *fault)
     return is_compared ? compare_pair_judgement(&fault->report).subject : fault->b->subject;
 }
 
+const struct compared_fault *deciding_fault(const struct fault_comparison *all)
+{
+    return all->gate == VERDICT_PASS ? fault_to_mention(all) : all->leading;
+}
+
 struct judgement fault_comparison_judgement(const struct fault_comparison *all)
 {
     if (!all->complete)
         return judge_incomplete_test(all->crashed);
-    const struct compared_fault *fault =
-        all->gate == VERDICT_PASS ? fault_to_mention(all) : all->leading;
+    const struct compared_fault *fault = deciding_fault(all);
     return judgement_about(
         fault_result_subject(fault),
         judgement_word_for(verdict_status(all->gate), fault_comparison_light(all)),
@@ -248,24 +252,32 @@ void fault_comparison_print_table(const struct fault_comparison *all, struct doc
     struct grid grid = fault_table(all->b, doc);
     struct strs only_b = {0};
     grid.columns[1].title = "on its\nown";
-    if (doc->format == DOC_HTML)
+    bool is_page = doc->format == DOC_HTML;
+    if (is_page)
         grid.caption = "Each cluster on its own; the verdict above is about the change";
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
         if (!is_tested(fault->b))
             continue;
-        fault_table_add_row(&grid, all->b, fault->b);
+        struct grid_cell *own = fault_table_add_row(&grid, all->b, fault->b);
         if (!fault->a)
             strs_add(&only_b, fault->b->fault.title);
         if (!fault->a || !fault->report.runs ||
             (fault->result.rating == RATING_SAME && fault->a->verdict == fault->b->verdict))
             continue;
-        struct grid_cell *title = fault_table_add_row(&grid, all->a, fault->a);
-        title->words = str("%s %sA had", doc->format == DOC_TEXT ? " " : "↳",
-                           fault->result.gate == VERDICT_UNDECIDED ? "undecided; "
-                           : fault->result.rating == RATING_WORSE  ? "B is worse; "
-                           : fault->result.rating == RATING_BETTER ? "B is better; "
-                                                                   : "");
-        title->paint = light_paint(traffic_light_of_fault(fault));
+        const char *change = fault->result.gate == VERDICT_UNDECIDED ? "undecided"
+                             : fault->result.rating == RATING_WORSE  ? "B is worse"
+                             : fault->result.rating == RATING_BETTER ? "B is better"
+                                                                     : "";
+        enum paint paint = light_paint(traffic_light_of_fault(fault));
+        if (is_page) /* it has room for the change in B's row, and its rows can be sorted */
+            *own = (struct grid_cell){JOIN(": ", own->words, change),
+                                      .paint = fault->result.rating == RATING_WORSE ? paint
+                                                                                    : PAINT_NONE};
+        *fault_table_add_row(&grid, all->a, fault->a) =
+            is_page ? (struct grid_cell){.words = str("↳ %s, under A", fault->a->fault.title)}
+                    : (struct grid_cell){str("%s %s", doc->format == DOC_TEXT ? " " : "↳",
+                                             JOIN("; ", change, "A had")),
+                                         .paint = paint};
     }
     doc_grid(doc, &grid);
     fault_table_legend(all->b, doc);

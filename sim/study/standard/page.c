@@ -5,6 +5,7 @@
 #include "sim/explain/page/picture/run.h"
 #include "sim/show/gnuplot/web.h"
 #include "sim/study/batch/batch.h"
+#include "sim/study/compare/cards.h"
 #include "sim/study/standard/files.h"
 #include "sim/study/standard/parts.h"
 #include "sim/study/standard/print.h"
@@ -66,8 +67,41 @@ static void add_findings(const struct faults_page *page, struct doc *doc)
         standard_faults_print_findings(page->standard, doc);
 }
 
+static const char *describe_counts_of_results(const struct fault_comparison *all)
+{
+    enum { WORSE, FAILED, UNDECIDED, PASSED, KINDS };
+    static const char *const words[KINDS] = {"is worse", "fails without being worse",
+                                             "is undecided", "passes"};
+    uint32_t counts[KINDS] = {0};
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        counts[fault->result.gate == VERDICT_PASS        ? PASSED
+               : fault->result.gate == VERDICT_UNDECIDED ? UNDECIDED
+               : fault->result.rating == RATING_WORSE    ? WORSE
+                                                         : FAILED] += is_tested(fault->b);
+    struct strs parts = {0};
+    for (int kind = 0; kind < KINDS; kind++)
+        strs_add(&parts,
+                 IF(counts[kind], "%s under %s", words[kind], str_counted(counts[kind], "fault")));
+    return str("B %s.", strs_and(parts));
+}
+
+/* Counts the faults by their result, and adds the cards of the one that decided. */
+static void add_deciding_fault(const struct fault_comparison *all, struct doc *doc)
+{
+    const struct compared_fault *deciding = deciding_fault(all);
+    if (!all->complete || !deciding || !deciding->a)
+        return;
+    DOC_SAY(doc, SENTENCES(describe_counts_of_results(all),
+                           str("The cards are for \"%s\".", deciding->b->fault.title)));
+    const struct subject subject = fault_comparison_judgement(all).subject;
+    add_result_cards(&subject,
+                     (struct card_side[]){card_side_of_sweep(&deciding->a->outcome.sweep),
+                                          card_side_of_sweep(&deciding->b->outcome.sweep)},
+                     2, doc);
+}
+
 /* Adds the head, the table, the charts and the findings. A pass is only as good as its caveats, so
- * its findings follow the head. Those of a failure would push the results off the first screen. */
+ * its findings follow the head. A failure opens with the chart of what failed. */
 static enum drawn add_results(const struct faults_page *page, const char *folder, struct doc *doc,
                               struct error *error)
 {
@@ -78,8 +112,13 @@ static enum drawn add_results(const struct faults_page *page, const char *folder
         fault_comparison_print_head(comparison, doc);
     else
         standard_faults_print_head(page->standard, doc);
+    enum drawn drawn = DRAWN;
+    if (comparison && !passes)
+        add_deciding_fault(comparison, doc);
     if (passes)
         add_findings(page, doc);
+    else
+        drawn = draw_fault_charts(page->standard, comparison, folder, doc, error);
     doc_print(doc, "<div class=\"results\">\n");
     if (comparison)
         fault_comparison_print_table(comparison, doc);
@@ -87,11 +126,10 @@ static enum drawn add_results(const struct faults_page *page, const char *folder
         standard_faults_print_table(page->standard, doc);
     doc_print(doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
     web_table_links(doc);
-    enum drawn drawn = draw_fault_charts(page->standard, comparison, folder, doc, error);
-    if (!passes) {
-        DOC_SECTION(doc, "Findings", .anchor = "findings");
-        add_findings(page, doc);
-    }
+    if (passes)
+        return draw_fault_charts(page->standard, comparison, folder, doc, error);
+    DOC_SECTION(doc, "Findings", .anchor = "findings");
+    add_findings(page, doc);
     return drawn;
 }
 

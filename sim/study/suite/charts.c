@@ -3,10 +3,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "sim/base/interrupt.h"
 #include "sim/show/gnuplot/web.h"
-#include "sim/show/plot/plot.h"
 #include "sim/study/baseline/baseline.h"
+#include "sim/study/compare/cards.h"
+#include "sim/study/compare/example_run.h"
 #include "sim/study/compare/figures.h"
 #include "sim/study/suite/judgement.h"
 #include "sim/study/suite/parts.h"
@@ -76,28 +76,20 @@ enum drawn suite_draw_timeline(const struct suite *suite, const char *folder, st
 {
     const struct suite_case *one = suite_deciding_case(suite);
     uint64_t seed;
-    if (!one || !suite_find_worst_seed(one, &seed) || interrupt_signal())
+    if (!one || !suite_find_worst_seed(one, &seed))
         return DRAWN;
-    struct run *run = run_new();
-    struct strip *strip = strip_new();
-    run_execute(run, &one->scenario, seed,
-                &(struct run_options){.subscribe = strip_open, .context = strip});
-    struct report report = suite_report(suite, run, NULL);
-    report.strip = strip;
-    report.brief = true;
-    enum drawn drawn = plot_draw(&report, folder, TIMELINE_NAME, error);
-    web_figure(page, &(struct web_figure){folder, TIMELINE_NAME, "The roles of the nodes over time",
-                                          "A run that shows the verdict's problem."});
-    strip_free(strip);
-    run_free(run);
-    return drawn;
+    return draw_example_run((struct example_run){&one->scenario, seed, "", folder, TIMELINE_NAME},
+                            page, error);
 }
 
 /* Without a sweep, the results are of one seed, and could contradict a baseline's verdict. */
-static void add_tiles(const struct suite_case *one, struct doc *page)
+static void add_tiles(const struct suite *suite, struct doc *page)
 {
-    if (one->over && one->results.runs && (one->seeds || !one->has_baseline))
-        web_result_tiles(page, &one->results);
+    const struct suite_case *one = suite->cases;
+    if (!one->over || !one->results.runs || (!one->seeds && one->has_baseline))
+        return;
+    const struct subject subject = suite_case_judgement(suite, one).subject;
+    add_result_cards(&subject, &(struct card_side){&one->results, &one->objectives, NULL}, 1, page);
 }
 
 bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc *page,
@@ -106,7 +98,7 @@ bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc
     uint32_t count = 0;
     enum drawn drawn = DRAWN;
     if (suite->count == 1)
-        add_tiles(suite->cases, page);
+        add_tiles(suite, page);
     /* Many cases open with their table. A single one opens with what its verdict is about. */
     const struct suite_case *only = suite->count == 1 ? suite->cases : NULL;
     bool baseline_decided =

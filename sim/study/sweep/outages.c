@@ -52,7 +52,7 @@ const char *sweep_describe_lost_records(const struct sweep *sweep)
 
 static const char *describe_partition_outages(const struct sweep *sweep)
 {
-    return str("A partition was unavailable for writes in %s of %s. Longest outage per run: %s",
+    return str("A partition could not commit writes in %s of %s. Longest outage per run: %s",
                str_count(sweep->partition_outages), str_counted(sweep->runs, "run"),
                distribution_text(sweep_find(sweep, "partition.longest_outage_ms")));
 }

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "sim/show/gnuplot/diagram.h"
+#include "sim/study/compare/example_run.h"
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/tune/report.h"
 
@@ -13,13 +14,22 @@ static double timeout_ms(const struct candidate *candidate)
     return (double)(timers->election_min * timer_unit_ns(timers)) / (double)NS_PER_MS;
 }
 
+static double upper_end(const struct estimate *estimate)
+{
+    return estimate->bounded && isfinite(estimate->high) ? estimate->high : estimate->at.number;
+}
+
 /* What more than its share of the crashes never reached has no place. */
 static void add_point(struct series *series, const struct candidate *one,
                       const struct estimate *estimate)
 {
     double at = estimate->at.number, low = estimate->bounded ? estimate->low : at;
-    double high = estimate->bounded && isfinite(estimate->high) ? estimate->high : at;
-    series_add_row(series, (double[]){timeout_ms(one), at, low, high}, 4);
+    series_add_row(series, (double[]){timeout_ms(one), at, low, upper_end(estimate)}, 4);
+}
+
+static const char *tail_name(const struct tune *tune)
+{
+    return has_p99(tune) ? "p99" : "longest";
 }
 
 static void add_quantile(struct diagram *diagram, const struct tune *tune, bool p99)
@@ -31,8 +41,8 @@ static void add_quantile(struct diagram *diagram, const struct tune *tune, bool 
         if (!estimate->at.known)
             continue;
         if (!series)
-            series =
-                diagram_add(diagram, SERIES_POINTS, p99 ? VERMILION : BLUE, p99 ? "p99" : "p50");
+            series = diagram_add(diagram, SERIES_POINTS, p99 ? VERMILION : BLUE,
+                                 p99 ? tail_name(tune) : "p50");
         add_point(series, one, estimate);
     }
 }
@@ -64,11 +74,32 @@ static void add_round_ticks(struct axis *axis)
 
 static void open_timeouts(struct axis *axis, const struct tune *tune)
 {
-    *axis = (struct axis){.label = "minimum election timeout (ms)", .from = INFINITY, .log = true};
+    *axis = (struct axis){
+        .label = str("minimum %s (ms)", tune_timeout_name(tune)), .from = INFINITY, .log = true};
     for (uint32_t i = 0; i < tune->count; i++) {
         axis->from = fmin(axis->from, timeout_ms(&tune->candidates[i]) / 1.1);
         axis->to = fmax(axis->to, timeout_ms(&tune->candidates[i]) * 1.1);
     }
+    add_round_ticks(axis);
+}
+
+/* Leaves the axis without a range if no failover completed. */
+static void fit_failovers(struct axis *axis, const struct tune *tune)
+{
+    double least = INFINITY, most = 0;
+    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count;
+         one++)
+        for (int is_p99 = 0; is_p99 < 2; is_p99++) {
+            const struct estimate *estimate = is_p99 ? &one->p99 : &one->p50;
+            if (!estimate->at.known)
+                continue;
+            least = fmin(least, estimate->bounded ? estimate->low : estimate->at.number);
+            most = fmax(most, upper_end(estimate));
+        }
+    if (least <= 0 || least > most)
+        return;
+    axis->from = least / 1.1;
+    axis->to = most * 1.1;
     add_round_ticks(axis);
 }
 
@@ -77,16 +108,16 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
 {
     struct diagram diagram = {.y = {.label = "failover (ms)", .log = true}};
     open_timeouts(&diagram.x, tune);
-    if (diagram.x.to > 10000) /* room for six digits */
-        diagram.left = diagram_panel(false).left + 12;
-    text_add(&diagram.title, "%s: failover after a leader crash", tune->scenario->name);
+    fit_failovers(&diagram.y, tune);
+    text_add(&diagram.title, "%s: failover after a %s crash", tune->scenario->name,
+             tune_leader_name(tune));
     text_add(&diagram.note, "up to %s crashes per setting; bars: 95 %% intervals",
              short_count(tune->last - tune->first + 1).text);
     add_quantile(&diagram, tune, false);
     add_quantile(&diagram, tune, true);
     if (present_of(tune) && !chosen_of(tune)->present)
-        add_mark(&diagram, present_of(tune), BLACK, "p99 now");
-    add_mark(&diagram, chosen_of(tune), GREEN, str("p99 %s", chosen_label(tune)));
+        add_mark(&diagram, present_of(tune), BLACK, str("%s now", tail_name(tune)));
+    add_mark(&diagram, chosen_of(tune), GREEN, str("%s %s", tail_name(tune), chosen_label(tune)));
     if (!diagram.count)
         fputs("note: no failover completed, so there is no curve to draw\n", stderr);
     return draw_and_close_diagram(&diagram, folder, name, error);
@@ -150,8 +181,11 @@ static void open_trade_off(struct diagram *diagram, const struct tune *tune)
 {
     enum { TICKS_MAX = 7 };
     double least = drawn_rate(tune, tune->demands.a_day), most = least;
-    *diagram = (struct diagram){.x = {.label = "failover p99 (ms)", .from = INFINITY, .log = true},
-                                .y = {.label = "needless elections per month", .log = true}};
+    *diagram = (struct diagram){
+        .x = {.label = has_p99(tune) ? "failover p99 (ms)" : "longest failover (ms)",
+              .from = INFINITY,
+              .log = true},
+        .y = {.label = "needless elections per month", .log = true}};
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
         if (!is_drawn(one))
@@ -179,7 +213,7 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
         return DRAWN;
     }
     text_add(&diagram.title, "%s: failover time against needless elections", tune->scenario->name);
-    text_add(&diagram.note, "timeouts with an unknown rate are left out; bars: 95 %% intervals");
+    text_add(&diagram.note, "each point is one timeout; bars: 95 %% intervals");
     struct series *limit = diagram_add(
         &diagram, SERIES_LINE, PURPLE,
         objectives_election_rate_limit(tune->scenario) > 0 ? "limit" : "limit (--spurious)");
@@ -207,4 +241,5 @@ void tune_declare_files(struct out_folder *folder, const char *prefix)
     declare_objective_chart_files(folder, prefix);
     draw_file_names(&folder->declared, str("%s-failover", prefix));
     draw_file_names(&folder->declared, str("%s-unplanned", prefix));
+    draw_file_names(&folder->declared, str("%s" EXAMPLE_SUFFIX, prefix));
 }

@@ -33,9 +33,8 @@ static const char *chosen_timers(const struct tune *tune)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     bool kraft = scenario_is_kraft(tune->scenario);
-    return str("%s timeout %s, %s %s%s%s.", kraft ? "fetch" : "election",
-               timeout_words(&chosen->timers), kraft ? "an idle record every" : "heartbeat",
-               heartbeat_words(&chosen->timers),
+    return str("%s %s, %s %s%s%s.", tune_timeout_name(tune), timeout_words(&chosen->timers),
+               kraft ? "an idle record every" : "heartbeat", heartbeat_words(&chosen->timers),
                IF(now && !chosen->present, " (currently %s and %s)", timeout_words(&now->timers),
                   heartbeat_words(&now->timers)),
                IF(flaw_passes(chosen->flaw), ", provided that no host stalls for more than %s",

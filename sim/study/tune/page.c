@@ -58,15 +58,17 @@ const struct candidate *present_of(const struct tune *tune)
 }
 
 /* "Failover p99 is 1.08 s.", if there are enough crashes for a p99; else what was seen. */
-static const char *p99_sentence(const struct candidate *chosen, const struct candidate *now)
+static const char *p99_sentence(const struct tune *tune)
 {
-    enum { HUNDRED = 100 }; /* of fewer p99 is the longest */
+    const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
     if (!chosen->p99.at.known)
         return "";
-    const char *seen = str("The %s of %s", chosen->crashes < HUNDRED ? "longest" : "p99",
-                           str_counted(chosen->crashes, "failover"));
+    const char *failover =
+        JOIN(" ", tune->scenario->elector ? tune_leader_name(tune) : "", "failover");
+    const char *seen = str("The %s of %s", has_p99(tune) ? "p99" : "longest",
+                           str_counted(chosen->crashes, failover));
     bool changes = now && !chosen->present && now->p99.at.known;
-    return str("%s is %s%s.", chosen->p99.bounded ? "Failover p99" : seen,
+    return str("%s is %s%s.", chosen->p99.bounded ? str("%s p99", str_capital(failover)) : seen,
                str_span_ms(chosen->p99.at.number),
                IF(changes, " instead of %s", str_span_ms(now->p99.at.number)));
 }
@@ -74,14 +76,14 @@ static const char *p99_sentence(const struct candidate *chosen, const struct can
 void tune_print_advice(const struct tune *tune, struct doc *doc)
 {
     const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
-    head_print(
-        &(struct head){.judgement = tune_judgement(tune), .ran = scenario_title(tune->scenario)},
-        doc);
+    head_print(&(struct head){.judgement = tune_judgement(tune),
+                              .ran = scenario_subject(tune->scenario, "", doc->format),
+                              .faults_of = doc->format == DOC_HTML ? tune->scenario : NULL},
+               doc);
     if (tune->broken)
         return;
-    DOC_SAY(doc,
-            SENTENCES(str("This setting %s", needless_text(&chosen->needless, false)),
-                      p99_sentence(chosen, now), now && now != chosen ? tune_flaw(tune, now) : ""));
+    DOC_SAY(doc, SENTENCES(str("This setting %s", needless_text(&chosen->needless, false)),
+                           p99_sentence(tune), now && now != chosen ? tune_flaw(tune, now) : ""));
     DOC_SAY(doc, tune_assumed_delays(tune));
     DOC_SAY(doc, tune_placeholders(tune), .paint = PAINT_WARN);
 }
@@ -90,9 +92,11 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
 {
     const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
     struct objective_rows rows = {0};
-    objective_rows_add(&rows, &chosen->objectives, now == chosen ? NULL : "new setting:");
+    const char *colon = IF(doc->format == DOC_TEXT, ":"); /* a table adds its own */
+    objective_rows_add(&rows, &chosen->objectives,
+                       now == chosen ? NULL : str("new setting%s", colon));
     if (now && now != chosen)
-        objective_rows_add(&rows, &now->objectives, "current setting:");
+        objective_rows_add(&rows, &now->objectives, str("current setting%s", colon));
     objective_rows_print(&rows, doc);
     if (is_partly_checked(chosen))
         DOC_SAY(doc,

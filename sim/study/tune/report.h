@@ -69,6 +69,12 @@ void tune_method(const struct tune_report *report, bool all, struct doc *doc);
 
 /* "150-285 ms" */
 const char *timeout_words(const struct raft_options *timers);
+/* Returns "election timeout", or "fetch timeout" for KRaft. */
+const char *tune_timeout_name(const struct tune *tune);
+/* Returns a name for the leader that tune crashes, which tells it from those of partitions. */
+const char *tune_leader_name(const struct tune *tune);
+/* Returns false if there were so few crashes that the p99 of the failover is just the longest. */
+bool has_p99(const struct tune *tune);
 /* How many of the failovers had a split vote: "14.1"; "-": no leader ever rose that could crash. */
 const char *split_percent(const struct candidate *candidate);
 /* "recommended"; "nearest" if it misses a demand; "now" if it is the current setting. */

@@ -237,6 +237,8 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs->lost;
     candidate->adds = harms_added(harms);
+    if (candidate->adds)
+        candidate->adds_seed = harms->rows[harms_first_in_table(candidate->adds)].seed;
     candidate->ends = harms->harms[0] & ~harms->harms[1];
     candidate->undecides = harms->undecided.rating == RATING_UNSURE ||
                            (harms->undecided.runs[1] && !harms->undecided.runs[0]);

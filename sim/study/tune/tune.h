@@ -53,6 +53,7 @@ struct candidate {
     bool tried;
     bool undecides;           /* it leaves runs undecided, which may hide any harm */
     uint32_t adds;            /* the harms that it adds to those under the present timers */
+    uint64_t adds_seed;       /* of a run with the first of those */
     uint32_t ends;            /* the harms that only the runs under the present timers have */
     char loss[SENTENCE_SIZE]; /* why the judge calls it worse than them; "": it does not */
     struct objective_answers objectives;

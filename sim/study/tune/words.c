@@ -21,6 +21,23 @@ const char *timeout_words(const struct raft_options *timers)
     return same ? str("%.*s-%s", (int)(unit - low), low, high) : str("%s-%s", low, high);
 }
 
+const char *tune_timeout_name(const struct tune *tune)
+{
+    return scenario_is_kraft(tune->scenario) ? "fetch timeout" : "election timeout";
+}
+
+const char *tune_leader_name(const struct tune *tune)
+{
+    return !tune->scenario->elector              ? "leader"
+           : tune->scenario->elector->controller ? "controller"
+                                                 : "Raft leader";
+}
+
+bool has_p99(const struct tune *tune)
+{
+    return chosen_of(tune)->crashes >= RESULT_P99_SAMPLES;
+}
+
 const char *chosen_label(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune);

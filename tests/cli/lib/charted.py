@@ -36,11 +36,12 @@ def check_failover_chart(page, series):
 
     tried = [c for c in page["candidates"] if not c["present"]]
     now = [c for c in page["candidates"] if c["present"]]
+    tail = "longest"  # The test has too few crashes for a p99.
     assert_rows_close(series.pop("p50"), expected_points(page["candidates"], "p50"))
-    assert_rows_close(series.pop("p99"), expected_points(page["candidates"], "p99"))
-    assert_rows_close(series.pop("p99 now"), expected_points(now, "p99"))
+    assert_rows_close(series.pop(tail), expected_points(page["candidates"], "p99"))
+    assert_rows_close(series.pop(f"{tail} now"), expected_points(now, "p99"))
     chosen = [c for c in tried if c["recommended"]]
-    assert_rows_close(series.pop("p99 recommended", []), expected_points(chosen, "p99"))
+    assert_rows_close(series.pop(f"{tail} recommended", []), expected_points(chosen, "p99"))
     assert not series, series
 
 

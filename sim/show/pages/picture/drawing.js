@@ -2,7 +2,8 @@
  * `scene` holds the run and the visible time range. It also collects the position of each shape, so that a click can be
  * matched to it. */
 
-const BAND = 20, ROW = 17, BARS = 23;
+const BAND = 20, ROW = 17;
+const AXIS = 26; // The height of the time axis, with the cursor's grip.
 const MANY = 800; // Above this many arrows, only their density is drawn.
 const HEIGHTS = {FOLLOWER: 6, ISOLATED: 6, HELD: 10, DOWN: 0, ABSENT: 0};
 const COLOURS = {
@@ -45,8 +46,10 @@ function computeLayout(scene, width) {
   const room = (inPlayground ? 370 : 430) - symptoms - partitionRows(scene).length * PARTITION;
   const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(room / count)));
   const rows = Math.min(3, scene.faultRows);
-  const rowsTop = BARS + 2 * ROW + 4 + rows * ROW + 8 + symptoms, top = rowsTop + partitionRows(scene).length * PARTITION;
-  scene.size = {width, narrow, left, rows, lane, top, rowsTop, focusLines, span: width - left, height: top + lane * count + 4};
+  const causeLines = facts.outages.reduce((most, outage) => Math.max(most, wrapCause(scene, outage, width - left).length), 1);
+  const bars = AXIS + (causeLines - 1) * LABEL_HEIGHT;
+  const rowsTop = bars + 2 * ROW + 4 + rows * ROW + 8 + symptoms, top = rowsTop + partitionRows(scene).length * PARTITION;
+  scene.size = {width, narrow, left, rows, lane, bars, top, rowsTop, focusLines, span: width - left, height: top + lane * count + 4};
 }
 
 /* Returns the visible part of a time range as [left, right] in pixels, or null if it is out of view. */
@@ -97,28 +100,47 @@ function shadeIdlePeriods(scene) {
 
 /* ---- above the lanes ---- */
 
-/* Draws a bar for each outage and, below the selected one, its phases. */
+/* Returns the lines of the outage's cause, for a label above its bar in a plot of this width. */
+function wrapCause(scene, outage, span) {
+  const shortest = outageLabels(scene.run, outage).causes.at(-1);
+  scene.g.font = PLAIN;
+  return shortest ? wrapText(scene.g, shortest, span - 2 * PADDING - 2) : [];
+}
+
+/* Draws an outage's bar, which is thin and has no label if `thin` is set. */
+function drawOutageBar(scene, i, at, thin) {
+  const {run, size: {bars}} = scene, {causes, lengths} = outageLabels(run, run.facts.outages[i]), texts = [...causes, ...lengths];
+  const width = Math.max(2, at[1] - at[0]), height = thin ? ROW - LABEL_HEIGHT : ROW;
+  const on = fillBox(scene, i === scene.outage ? 'bad' : 'other', [at[0], bars + ROW - height, width, height]);
+  if (!thin) addLabel(scene, {texts, x: (at[0] + at[1]) / 2, ys: [bars + 13], align: 'center', within: at, on, font: BOLD, colour: 'paper'});
+  scene.hits.push({box: [at[0], bars, at[0] + Math.max(width, 8), bars + ROW], outage: i, say: texts[0]});
+}
+
+/* Draws a bar for each outage and, below the selected one, its phases. The selected outage always shows its cause: in its
+ * bar or, if that is too short, above the bars, which are then thin. */
 function drawOutages(scene) {
-  const {run} = scene;
+  const {g, size, run} = scene, selected = run.facts.outages[scene.outage];
+  const rangeOf = outage => visibleRange(scene, outage.at, outage.end ?? run.facts.end), own = selected && rangeOf(selected);
+  g.font = BOLD;
+  const fits = own && outageLabels(run, selected).causes.some(words => labelWidth(g, words) <= Math.floor(own[1]) - Math.ceil(own[0]));
+  const lines = own && !fits ? wrapCause(scene, selected, size.span) : [];
   let past = -1;
   run.facts.outages.forEach((outage, i) => {
-    const end = outage.end ?? run.facts.end, at = visibleRange(scene, outage.at, end);
-    const here = i === scene.outage;
-    if (!at || (!here && (at[1] < past + 1 || outage.partitions))) return; // drawPartitions draws partition outages.
+    const at = rangeOf(outage);
+    if (!at || outage === selected || at[1] < past + 1 || outage.partitions) return; // drawPartitions draws partition outages.
     past = at[1];
-    const width = Math.max(2, at[1] - at[0]);
-    const on = fillBox(scene, here ? 'bad' : 'other', [at[0], BARS, width, ROW]);
-    addLabel(scene, {texts: outageLabels(run, outage), x: (at[0] + at[1]) / 2, ys: [BARS + 13], align: 'center', within: at, on,
-      font: BOLD, colour: 'paper'});
-    scene.hits.push({box: [at[0], BARS, at[0] + Math.max(width, 8), BARS + ROW], outage: i,
-      say: outageLabels(run, outage)[0]});
-    if (here) drawOutagePhases(scene, outage);
+    drawOutageBar(scene, i, at, lines.length > 0);
   });
+  if (!own) return;
+  drawOutageBar(scene, scene.outage, own, lines.length > 0);
+  lines.forEach((line, i) => addLabel(scene, {texts: [line], x: (own[0] + own[1]) / 2, align: 'center', colour: 'bad',
+    ys: [size.bars + ASCENT - (lines.length - 1 - i) * LABEL_HEIGHT]}));
+  drawOutagePhases(scene, selected);
 }
 
 /* Draws the phases of an outage. The last phase is often short, so its label may go beside it. */
 function drawOutagePhases(scene, outage) {
-  const y = BARS + ROW + 1;
+  const y = scene.size.bars + ROW + 1;
   let from = outage.at;
   outage.parts.forEach(([words, to], i) => {
     const at = visibleRange(scene, from, to), long = formatDuration(to - from);
@@ -159,7 +181,7 @@ function drawFaults(scene) {
   }
   for (const fault of seen) {
     const [from, to] = visibleRange(scene, fault.at, fault.end ?? run.facts.end);
-    const y = BARS + 2 * ROW + 4 + fault.row * ROW;
+    const y = size.bars + 2 * ROW + 4 + fault.row * ROW;
     if (to < (past[fault.row] ?? -4) + 4) continue;
     past[fault.row] = to;
     const colour = fault.harmless ? 'good' : 'no';
@@ -599,7 +621,7 @@ function drawLaneNames(scene) {
   /* Label the rows that show faults. Only a run reconstructed from real logs has an `origin`, and it has no
    * scenario. */
   const title = run.facts.origin === undefined ? 'scenario' : 'faults';
-  if (run.facts.faults.length && !size.narrow) g.fillText(title, 2, BARS + 2 * ROW + 15);
+  if (run.facts.faults.length && !size.narrow) g.fillText(title, 2, size.bars + 2 * ROW + 15);
   if (!size.narrow) symptomRows(scene).forEach(({name}, i) => g.fillText(name, 2, symptomRowTop(scene, i) + 12));
   g.fillStyle = ink.ink;
   run.facts.nodes.forEach(({name}, i) => {
@@ -636,7 +658,7 @@ function drawViolation(scene) {
   const x = timeToX(scene, broken.at), ys = [];
   for (let y = size.height - 14; y > size.top; y -= 4) ys.push(y);
   const label = {texts: [`broken: ${broken.rule}`], ys, font: BOLD, colour: 'no'};
-  scene.rules.push({x, top: BARS, width: 2.5});
+  scene.rules.push({x, top: AXIS, width: 2.5});
   labelLater(scene, () => placeLabel(scene, {...label, x: x - 4, align: 'right', reach: 0}) ??
     placeLabel(scene, {...label, x: x + 4}), FIRST);
 }

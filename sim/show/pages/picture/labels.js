@@ -5,6 +5,7 @@
 const FONT = 'system-ui, "Segoe UI", Roboto, "DejaVu Sans", Helvetica, Arial, sans-serif';
 const PLAIN = `11px ${FONT}`, BOLD = `600 12px ${FONT}`;
 const ASCENT = 10, DESCENT = 3, PADDING = 3; // These give a label's box around its baseline.
+const LABEL_HEIGHT = ASCENT + DESCENT;
 
 /* The paper includes the grid and tints. Each box that fillBox paints is a further surface. */
 const PAPER = 0, THIN_LANE = 1, MARK = 2, LABEL = 3;
@@ -17,6 +18,8 @@ function widthOf(g, words) {
   if (!widths.has(key)) widths.set(key, g.measureText(words).width);
   return widths.get(key);
 }
+
+const labelWidth = (g, words) => Math.ceil(widthOf(g, words)) + 2 * PADDING;
 
 /* Breaks the text between words into lines of at most `width` pixels. */
 function wrapText(g, text, width) {
@@ -114,14 +117,14 @@ function placeLabel(scene, {texts, x, ys, colour, font = PLAIN, align = 'left', 
   const {g, ink, size, surfaces} = scene;
   g.font = font;
   for (const words of texts) {
-    const width = Math.ceil(widthOf(g, words)) + 2 * PADDING, wanted = Math.round(x - width * {left: 0, center: .5, right: 1}[align]);
+    const width = labelWidth(g, words), wanted = Math.round(x - width * {left: 0, center: .5, right: 1}[align]);
     const first = Math.ceil(Math.max(size.left, within[0], wanted - reach));
     const last = Math.floor(Math.min(Math.min(size.width, within[1]) - width, wanted + reach));
     for (const y of ys.map(Math.round)) {
       const left = nearestFreePlace(surfaces, on, [first, wanted, last], width, y);
       if (left === null) continue;
       const box = [left, y - ASCENT, left + width, y + DESCENT];
-      if (on === THIN_LANE) fillBox(scene, 'paper', [left, y - ASCENT, width, ASCENT + DESCENT]);
+      if (on === THIN_LANE) fillBox(scene, 'paper', [left, y - ASCENT, width, LABEL_HEIGHT]);
       occupy(scene, box, LABEL);
       Object.assign(g, {textAlign: 'left', lineJoin: 'round', lineWidth: 3, strokeStyle: ink.paper, fillStyle: ink[colour]});
       if (on === PAPER) g.strokeText(words, left + PADDING, y); // This outline hides the grid.
@@ -140,7 +143,7 @@ const addLabel = (scene, label, turn) => labelLater(scene, () => placeLabel(scen
  * bar and label. */
 function drawLabelledBar(scene, words, [from, y, to, bottom], room, colours) {
   scene.g.font = PLAIN;
-  const EDGE = 3, THIN = 3, width = Math.ceil(widthOf(scene.g, words)) + 2 * PADDING + 2, end = Math.max(to, from + EDGE);
+  const EDGE = 3, THIN = 3, width = labelWidth(scene.g, words) + 2, end = Math.max(to, from + EDGE);
   const inside = from + EDGE + width <= Math.min(to, room[1]), after = end + width <= room[1], before = from - width >= room[0];
   // Above a mere tick, the label would seem to belong to the next bar.
   const above = !inside && !after && !before && room[0] + width <= room[1] && (to - from >= 20 || room[1] === scene.size.width);

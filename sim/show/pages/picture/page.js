@@ -189,12 +189,12 @@ function fillTable(scene, body, items, rowOf) {
 function fillOutageAndCampaignTables(scene) {
   const {facts} = scene.run, name = node => node ? facts.nodes[node - 1].name : 'none';
   const waits = symptomRows(scene).flatMap(({shapes}) => shapes).filter(({at, end}) => end > at)
-    .map(({at, end, words}) => [`at=${at}us`, formatClock(at), formatDuration(end - at), words, '']);
-  const outages = facts.outages.map((outage, i) => [outageFragment(facts, i),
+    .map(({at, end, words}) => [at, `at=${at}us`, formatClock(at), formatDuration(end - at), words, '']);
+  const outages = facts.outages.map((outage, i) => [outage.at, outageFragment(facts, i),
     formatClock(outage.at),
     origin !== null && outage.end === null ? 'no end is logged' : formatDuration((outage.end ?? facts.end) - outage.at),
     outage.cause || (outage.startup ? 'start-up' : ''), outage.stall ? '' : name(outage.leader)]);
-  fillTable(scene, $('outages'), [...outages, ...waits], row => row);
+  fillTable(scene, $('outages'), [...outages, ...waits].sort(([a], [b]) => a - b), row => row.slice(1));
   fillTable(scene, $('campaigns'), facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;
     return [`record=${findCampaignEvent(scene.run, campaign)}`, formatClock(at), name(node),

@@ -132,17 +132,16 @@ function outageName({outages, partitions}, i) {
   return outages[i].startup ? 'start-up' : `${kindOf(outages[i])} ${alike.indexOf(outages[i]) + 1} of ${alike.length}`;
 }
 
-/* Returns alternative wordings of an outage's length and cause. The caller draws the first that fits. */
-function outageLabels(run, outage) {
+/* Returns the wordings of an outage that have its cause, and those that have only its length. */
+function outageLabels(run, {at, end, cause, partitions, stall, state}) {
   /* If real logs show no end of the outage, state no duration: a node whose log is missing may have become leader. */
-  if (origin !== null && outage.end === null)
-    return [`${outage.cause}; no leader is logged after it`, 'no leader is logged'];
-  const long = (outage.partitions > 1 ? 'up to ' : '') + formatDuration((outage.end ?? run.facts.end) - outage.at);
-  const {partitions} = outage, many = partitions > 1 ? `${partitions} partitions` : 'a partition';
-  if (outage.stall) return [`producers wait ${long}: ${outage.cause}`, `producers wait ${long}`, long];
-  if (outage.state) return [`${outage.cause} (${long})`, `${outage.state} for ${long}`, long];
+  if (origin !== null && end === null) return {causes: [`${cause}; no leader is logged after it`], lengths: ['no leader is logged']};
+  const long = (partitions > 1 ? 'up to ' : '') + formatDuration((end ?? run.facts.end) - at);
+  const many = partitions > 1 ? `${partitions} partitions` : 'a partition';
+  if (stall) return {causes: [`producers wait ${long}: ${cause}`], lengths: [`producers wait ${long}`, long]};
+  if (state) return {causes: [`${cause} (${long})`], lengths: [`${state} for ${long}`, long]};
   const what = partitions ? `${many} without a working leader for ${long}` : `${long} without a working leader`;
-  const causes = outage.cause ? [`${what}: ${outage.cause}`, `${outage.cause} (${long})`] : [];
-  if (outage.cause && partitions > 1) causes.push(outage.cause); // Their own rows give the lengths.
-  return [...causes, what, `no leader for ${long}`, long];
+  const causes = cause ? [`${what}: ${cause}`, `${cause} (${long})`] : [];
+  if (cause && partitions > 1) causes.push(cause); // Their own rows give the lengths.
+  return {causes, lengths: [what, `no leader for ${long}`, long]};
 }

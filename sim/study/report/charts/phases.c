@@ -97,14 +97,14 @@ static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t 
     diagram->x.to = count;
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static struct chart_words fill(const struct study *study, struct diagram *diagram)
 {
     const struct group *group = study->groups, *end = group + study->group_count;
     struct bar bars[BARS_MAX];
     while (group < end && (group->partitions || group->total->count < 2 * FEWEST))
         group++;
     if (group == end)
-        return;
+        return (struct chart_words){0};
     struct drawn_samples totals = chart_samples(&study->sweep, group->total->name);
     uint32_t count = find_bars(&totals, bars);
     add_up(study->sweep.pool, &group->total->ref, bars);
@@ -115,12 +115,14 @@ static void fill(const struct study *study, struct diagram *diagram)
     diagram->y = (struct axis){.label = "mean time", .time = true};
     draw_bars(diagram, bars, count);
     free(totals.items);
+    return (struct chart_words){
+        "The detect phase lasts until the first campaign, and the vote phase includes failed "
+        "terms. The phase that grows towards the right explains the slow cases.",
+        study->only_resumed ? "" : NULL};
 }
 
 const struct chart chart_phases = {
     .name = "phases",
-    .caption = "The detect phase lasts until the first campaign, and the vote phase includes "
-               "failed terms. The phase that grows towards the right explains the slow cases.",
     .place = PLACE_TIMES,
-    .fill = fill,
+    .fill_and_describe = fill,
 };

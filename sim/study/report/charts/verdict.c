@@ -57,7 +57,8 @@ static struct charted find_subject(const struct study *study)
                                 .value = value_of((double)grounds.group->runs)};
     if (subject.kind == SUBJECT_CHECK)
         return (struct charted){str("Check: %s", subject.check->text), .limits = subject.check,
-                                .value = subject.value, grounds.check->got_text};
+                                .value = subject.value,
+                                grounds.check->runs_needed ? "undecided" : grounds.check->got_text};
     return (struct charted){sweep->excused ? "Clients kept asking a faulty node" : NULL,
                             RESULTS_WAIT, .value = value_of((double)sweep->excused)};
 }
@@ -103,9 +104,8 @@ static void add_mark(struct diagram *diagram, const struct drawn_samples *sample
 {
     double value = percent ? sample_at(samples, percent) : samples->items[0];
     if (isfinite(value))
-        diagram_mark(
-            diagram, (double[]){value, (double)percent}, VERMILION,
-            str("%s %s", name, diagram->x.time ? str_span_ms(value) : str_number(value, 4)));
+        diagram_mark(diagram, (double[]){value, (double)percent}, VERMILION,
+                     str("%s %s", name, axis_value_text(&diagram->x, value)));
 }
 
 /* Returns false if the subject has no metric whose samples can be drawn against its limits. */
@@ -135,7 +135,7 @@ static struct chart_words describe_curve(const struct charted *subject,
                                              : "case",
             name, sample_range_text(samples, x), IF(has_unended, ", or more if it had not ended"));
     return (struct chart_words){
-        SENTENCES("The result that decided the verdict.",
+        SENTENCES(str("%s: %.*s.", metric->name, (int)strcspn(metric->help, ".;"), metric->help),
                   IF(has_unended, "A time that never ended is a lower bound.")),
         is_vertical_line(samples, x) ? sentence : NULL};
 }
@@ -153,8 +153,7 @@ static struct chart_words add_curve(const struct study *study, const struct char
     struct drawn_samples samples = subject->objective ? objective_points(study, subject->objective)
                                                       : pooled_points(study, &ref, &unended);
     if (samples.count) {
-        const char *name = str("%.*s", (int)strcspn(metric->help, ".;"), metric->help);
-        series_percentiles(diagram_add(diagram, SERIES_LINE, VERMILION, name), &samples);
+        series_percentiles(diagram_add(diagram, SERIES_LINE, VERMILION, NULL), &samples);
         text_add(&diagram->title, "%s",
                  metric->kind == METRIC_EPISODE || starts_with(metric->name, "outage.")
                      ? chart_raft_suffix(study)
@@ -164,6 +163,7 @@ static struct chart_words add_curve(const struct study *study, const struct char
             .label = str("%s%s", metric->name, IF(metric->kind == METRIC_RUN, " per run")),
             .time = metric->unit == UNIT_MS,
             .whole = metric->unit == UNIT_COUNT,
+            .share = subject->limits && subject->limits->bounds[0].share,
             .to = samples.items[samples.count - 1]};
         diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
         bool lower = metric->worse == WORSE_LOWER;

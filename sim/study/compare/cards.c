@@ -1,0 +1,122 @@
+#include "sim/study/compare/cards.h"
+
+#include <string.h>
+
+#include "sim/show/objectives.h"
+#include "sim/study/compare/limit_charts.h"
+
+struct card_side card_side_of_sweep(const struct sweep *sweep)
+{
+    return (struct card_side){&sweep->results, &sweep->objectives, sweep};
+}
+
+struct web_number objective_on_card(const struct objective_answer *answer)
+{
+    return (struct web_number){answer->value_text, JOIN("; ", objective_basis_text(answer),
+                                                        str("%s%s", objective_answer_word(answer),
+                                                            objective_notes_text(answer)))};
+}
+
+struct web_number result_on_card(const struct results *own, const struct results *other,
+                                 enum result_kind kind)
+{
+    if (kind == RESULT_CONVERGENCE && !results_main_failover(own) && results_main_failover(other))
+        return (struct web_number){"not needed", "no leader was lost"};
+    return (struct web_number){results_main_value(own, kind), results_caption(own, kind)};
+}
+
+static struct web_number harm_on_card(const struct sweep *sweep, enum harm_id id)
+{
+    return (struct web_number){
+        str("%s of %s", str_count(sweep->harms[id].runs), str_counted(sweep->runs, "run")),
+        id == HARM_data_lost ? lost_writes_text(sweep->lost) : ""};
+}
+
+static struct web_number wait_on_card(const struct results *results)
+{
+    if (!results->waits.count)
+        return (struct web_number){"none", "no wait was measured"};
+    return (struct web_number){result_time_text(results->waits.p50), results_wait_caption(results)};
+}
+
+/* Returns a card without a title unless the subject is an objective or a counted harm. */
+static struct web_tile subject_card(const struct subject *subject, const struct card_side *sides,
+                                    uint32_t count)
+{
+    struct web_tile card = {0};
+    for (uint32_t side = 0; side < count; side++) {
+        const struct objective_answer *answer = answer_of_subject(sides[side].objectives, subject);
+        const struct sweep *sweep = sides[side].sweep;
+        card.numbers[side] = (struct web_number){"-", "no such objective"};
+        if (answer) {
+            card.title = "Objective";
+            card.subtitle = objective_name_text(answer);
+            card.numbers[side] = objective_on_card(answer);
+        } else if (subject->kind == SUBJECT_HARM && sweep) {
+            enum harm_id id = harms_first_in_table(subject->harms);
+            card.title = "Harm";
+            card.subtitle = id == HARM_data_lost ? "acknowledged data destroyed or offline"
+                                                 : harm_at(id)->title;
+            card.numbers[side] = harm_on_card(sweep, id);
+        }
+    }
+    return card;
+}
+
+static void add_card(struct web_tile card, uint32_t count, struct doc *doc)
+{
+    card.note = "";
+    if (count == 1) {
+        card.note = card.numbers[0].label;
+        card.numbers[0].label = "";
+    }
+    for (uint32_t side = 0; card.title && count > 1 && side < count; side++)
+        card.numbers[side].value = str("%s: %s", side ? "B" : "A", card.numbers[side].value);
+    if (card.title)
+        web_tile(doc, &card);
+}
+
+static bool have_same_figures(const struct web_tile *one, const struct web_tile *other,
+                              uint32_t count)
+{
+    for (uint32_t side = 0; side < count; side++)
+        if (strcmp(one->numbers[side].value, other->numbers[side].value) != 0 ||
+            strcmp(one->numbers[side].label, other->numbers[side].label) != 0)
+            return false;
+    return true;
+}
+
+void add_result_cards(const struct subject *subject, const struct card_side *sides, uint32_t count,
+                      struct doc *doc)
+{
+    must(count == 1 || count == 2);
+    const struct results *a = sides[0].results, *b = sides[count - 1].results;
+    struct web_tile cards[RESULT_KINDS] = {0}, wait = {0};
+    for (uint32_t side = 0; side < count; side++) {
+        for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
+            cards[kind].title = result_name(kind);
+            cards[kind].numbers[side] = result_on_card(side ? b : a, side ? a : b, kind);
+        }
+        wait.numbers[side] = wait_on_card(side ? b : a);
+    }
+    if (a->waits.count || b->waits.count)
+        wait.title = results_wait_name(a->producers ? b : a);
+    if (have_same_figures(&cards[RESULT_CONVERGENCE], &cards[RESULT_FAILOVER], count)) {
+        cards[RESULT_CONVERGENCE].title = NULL;
+        cards[RESULT_FAILOVER].title = "Failover and convergence";
+    }
+    doc_print(doc, "<div class=\"tiles\">\n");
+    struct web_tile first = subject_card(subject, sides, count);
+    const struct objective_answer *missed =
+        objectives_find(sides[count - 1].objectives, OBJECTIVE_MISSED);
+    first.decided = first.title != NULL;
+    if (!first.title && missed) {
+        const struct subject other = subject_of_objective(NULL, missed);
+        first = subject_card(&other, sides, count);
+    }
+    add_card(first, count, doc);
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        add_card(cards[kind], count, doc);
+    add_card(wait, count, doc);
+    doc_print(doc, "</div>\n");
+}
