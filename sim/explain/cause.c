@@ -349,8 +349,10 @@ const char *stalled_leader_heard_text(const struct explain *explain, uint32_t ou
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     uint64_t length_ns = outage_duration_ns(explain->run, outage);
     uint64_t silence_ns = min_u64(length_ns / 2, longest_timeout_ns(explain->page.scenario));
-    /* A leader that lost its quorum would have had no successor either. */
-    if (!former->leads || outage->awaited == AWAITED_ANSWERS || outage->cause == CAUSE_QUORUM ||
+    /* If the leader waited for its followers, a successor would have fared no better. */
+    bool is_own_fault = outage->cause == CAUSE_DISK || outage->cause == CAUSE_PAUSE ||
+                        outage->awaited == AWAITED_APPLY;
+    if (!former->leads || outage->awaited == AWAITED_ANSWERS || !is_own_fault ||
         outage->outcome == OUTCOME_ELECTED ||
         former->heard_ns + silence_ns < outage->begin_ns + length_ns)
         return "";

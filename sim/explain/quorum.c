@@ -492,12 +492,12 @@ static const char *cannot_vote_text(const struct explain *explain, const struct 
               raft_set_count(nodes) > 1 ? many : one);
 }
 
-/* Names the servers that were up but could not vote, because they were learners or never joined.
- * Brokers are skipped because they are not meant to vote. */
+/* Names the servers that were up but could not vote, because they were learners, were being removed
+ * or never joined. Brokers are skipped because they are not meant to vote. */
 static const char *non_voters_text(const struct explain *explain, const struct no_quorum *missing)
 {
     const struct watch *watch = explain->watch;
-    struct raft_set learners = {{0}}, non_members = {{0}};
+    struct raft_set learners = {{0}}, non_members = {{0}}, leaving = {{0}};
     for (uint32_t id = raft_set_next(&missing->up, 0); id; id = raft_set_next(&missing->up, id)) {
         if (explain->cluster->brokers && raft_set_has(&explain->page.scenario->brokers, id))
             continue;
@@ -505,10 +505,13 @@ static const char *non_voters_text(const struct explain *explain, const struct n
             raft_set_add(&learners, id);
         else if (!members_have(&missing->members, id) &&
                  !last_membership_change(watch, id, missing->since_ns, watch->membership_count))
-            raft_set_add(&non_members, id);
+            raft_set_add(
+                members_vote(&explain->page.scenario->members, id) ? &leaving : &non_members, id);
     }
     return SENTENCES(cannot_vote_text(explain, &learners, "was up, but is a learner",
                                       "were up, but are learners"),
+                     IF(raft_set_count(&leaving), "The removal of %s had already begun.",
+                        names_text(explain, &leaving)),
                      cannot_vote_text(explain, &non_members, "was up, but is not a member",
                                       "were up, but are not members"));
 }

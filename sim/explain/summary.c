@@ -190,9 +190,12 @@ static const char *detection_reason(const struct explain *explain, uint32_t at)
     if (detect_ns <= start->high * start->unit_ns &&
         start->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
         return str("because of the %s", timeout);
-    if (start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
-        return str("because %s from %s kept arriving until %s", leader_heartbeat_noun(explain),
-                   name_of(explain, episode->lost), str_at(start->heard_ns));
+    if (at && start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
+        return str(explain->watch->lost_leaders[at].paused
+                       ? "because %s from %s arrived again after its pause, until %s"
+                       : "because %s from %s kept arriving until %s",
+                   leader_heartbeat_noun(explain), name_of(explain, episode->lost),
+                   str_at(start->heard_ns));
     if (factor > 1 && start->drawn > start->high &&
         !fault_find(explain->cluster,
                     (struct fault_query){.node = node, .effects = EFFECT(SETS_TIMEOUT)}))

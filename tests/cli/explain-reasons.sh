@@ -119,3 +119,25 @@ plan lookup '{"duration": "75s", "seed": 275,
 "$program" explain "$folder/lookup.json" --runs 1 --jobs 1 >"$folder/out"
 tells "a producer that asks a paused broker for the leader waits for the reply" "asked b2 for the leader, and got no reply for"
 tells "  and a paused successor is named as such" "b2 was elected, although it was paused."
+
+plan resumed '{"duration": "60s", "seed": 467,
+ "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "5ms"]}},
+ "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
+ "cluster": {"nodes": 5, "raft": {"preset": "vault"}},
+ "clients": [{"propose": {"every": "200ms"}, "timeout": "2s"}],
+ "objectives": {"client.wait_ms": "<= 8s"},
+ "timeline": [{"at": "15s", "do": "crash", "for": "9s", "optional": true, "node": "random"},
+  {"at": "20s", "do": "pause", "for": "6s", "optional": true, "node": "leader"}]}'
+"$program" explain "$folder/resumed.json" --runs 1 --jobs 1 >"$folder/out"
+tells "a paused leader's heartbeats do not keep arriving" "heartbeats from n4 arrived again after its pause, until 26.00"
+
+plan removal '{"duration": "75s", "seed": 186,
+ "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "2ms"]}},
+ "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
+ "cluster": {"nodes": 3, "raft": {"preset": "consul"}},
+ "clients": [{"propose": {"every": "200ms"}, "timeout": "2s"}],
+ "objectives": {"failover_ms": "<= 2s"},
+ "timeline": [{"at": "20s", "do": "cut", "for": "19s", "optional": true, "from": "follower", "both": true, "to": "others"},
+  {"at": "26s", "do": "pause", "for": "7s", "optional": true, "node": "follower"}]}'
+"$program" explain "$folder/removal.json" --runs 1 --jobs 1 >"$folder/out"
+tells "a voter whose removal is not yet committed is named as such" "The removal of n1 had already begun."

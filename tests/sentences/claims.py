@@ -1118,7 +1118,7 @@ def time_to_first_campaign_matches(ctx, took):
     return took.low <= 0 or (begun and took.contains(begun[0]))
 
 
-@checks_sentence("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}",
+@checks_sentence("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} (?:kept arriving|arrived again .*) until {t}",
                  "^{n} kept sending (?:heartbeats|fetch replies) until {t}")
 def message_arrived_from_node(ctx, node, at):
     return ctx.facts.find("delivered", *at, **{"from": node})
