@@ -325,6 +325,12 @@ static const struct {
      "[wait] Do A. Clients' longest wait: 30 s to 4 s. But it does not reliably improve the time "
      "without a leader. ... !No setting ... !did not help",
      {FIX(a, SETTING, USELESS, .is_setting = true)}},
+    {"but not if the fault then misses the leader",
+     BRIEF,
+     {OUTAGE},
+     "No setting ... ![wait]",
+     {FIX(a, SETTING, RATED(SAME, COUNT, COUNT, .other_roles = true), SHORTER,
+          .is_setting = true)}},
     {"but not one that is paired with removing the fault",
      BRIEF,
      {OUTAGE},

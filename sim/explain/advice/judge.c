@@ -170,9 +170,12 @@ uint64_t lower_median(uint64_t *numbers, uint32_t count)
  * random unless timers favour a node. So later faults are compared only for a change of timers. */
 static bool faults_miss_leader(const struct score *const scores[2], const struct fix *fix)
 {
-    return !(fix->traits & (REMOVES_FAULTS | MOVES_LEADER)) &&
-           scores[1]->seen.on_leader < scores[0]->seen.on_leader &&
-           (fix->traits & TIMERS || !scores[1]->seen.on_leader);
+    if (fix->traits & (REMOVES_FAULTS | MOVES_LEADER))
+        return false;
+    /* A longer timeout may put off the first election until a fault has begun. */
+    return (fix->traits & TIMERS && scores[1]->early_faults > scores[0]->early_faults) ||
+           (scores[1]->seen.on_leader < scores[0]->seen.on_leader &&
+            (fix->traits & TIMERS || !scores[1]->seen.on_leader));
 }
 
 static bool shows_problem(const struct goal *goal, const struct score *score)

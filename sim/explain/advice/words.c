@@ -535,12 +535,14 @@ static void add_hindsight_line(const struct explain *explain, const struct advic
     }
 }
 
-/* Returns true if the fix is a setting that cuts this run's wait by a quarter, and by a second. */
+/* Returns true if the fix is a setting that cuts this run's wait by a quarter, and by a second.
+ * A fault that misses the leader, such as one before the first election, is no gain. */
 static bool shortens_wait_by_much(const struct advice *advice, const struct fix *fix)
 {
     const struct score *before = advice->before.scores, *after = fix->variant.scores;
     return fix->is_setting && after->decided && !broke_safety_rule(after) &&
            !ends_without_service(after) && !fix->judgement.other_faults &&
+           !fix->judgement.other_roles &&
            after->client_wait_ns + max_u64(before->client_wait_ns / 4, NS_PER_S) <=
                before->client_wait_ns;
 }

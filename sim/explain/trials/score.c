@@ -340,6 +340,17 @@ static void score_waits_during_faults(const struct run *run, struct score *score
     free((void *)previous);
 }
 
+static uint32_t count_faults_before_first_leader(const struct run *run)
+{
+    const struct episode *start;
+    uint32_t count = 0;
+    measures_episodes(run->measures, &start);
+    const struct fault_query early = {.during = timespan_until(outage_duration_ns(run, start))};
+    for (const struct deed *fault = NULL; (fault = fault_next(run->cluster, &early, fault));)
+        count += !is_setup_entry(&run->scenario->items[fault->item]);
+    return count;
+}
+
 /* Measures a finished run's harms, outages and waits, so that runs can be compared. */
 struct score score_of(const struct run *run, const struct goal *goal)
 {
@@ -358,6 +369,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .destroyed = (uint64_t)(run_metric(run, "data.lost") - run_metric(run, "data.offline")),
         .isr_drops =
             (uint32_t)(run_metric(run, "broker.fenced") + run_metric(run, "partition.isr_shrinks")),
+        .early_faults = count_faults_before_first_leader(run),
         .hides_outage = run->yardstick.hidden.count > 0,
         .catch_up_ns = longest_catch_up_ns(run, goal),
         .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),

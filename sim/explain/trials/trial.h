@@ -58,6 +58,7 @@ struct score {
     uint64_t leaderless_ns, catch_up_ns;
     uint64_t lost;           /* acknowledged records or entries that were lost */
     uint64_t destroyed;      /* the lost ones that no node has, not even one that is down */
+    uint32_t early_faults;   /* faults that began before the first leader was elected */
     uint32_t isr_drops;      /* how often a broker was fenced, or a follower left an ISR */
     uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
     uint64_t wait_ns;    /* the longest time without service, even if no client was there to wait */
