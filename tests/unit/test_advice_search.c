@@ -611,3 +611,32 @@ TEST_EACH(recovery_steps_name_the_servers_that_must_return, 0, countof(recoverie
     advised_free(it);
 }
 END_TEST
+
+static const struct {
+    struct bound limit;
+    double before, after;
+    bool is_worse;
+} missed_objectives[] = {
+    {{BOUND_LE, .number = 5000}, 9000, 9400, false},
+    {{BOUND_LE, .number = 5000}, 9000, 10000, true},
+    {{BOUND_LE, .number = 5000}, 4999, 5001, true},
+    {{BOUND_GE, .number = 0.999}, 0.99, 0.9899, false},
+    {{BOUND_GE, .number = 0.999}, 0.99, 0.92, true},
+};
+
+static struct objective_answer answer_with(const struct bound *limit, double number)
+{
+    return (struct objective_answer){.limit = limit,
+                                     .value = {.known = true, .number = number},
+                                     .beyond = (number > limit->number) == (limit->op == BOUND_LE)};
+}
+
+TEST_EACH(an_objective_is_worse_if_newly_missed_or_missed_by_clearly_more, 0,
+          countof(missed_objectives))
+{
+    const struct bound *limit = &missed_objectives[_i].limit;
+    const struct objective_answer before = answer_with(limit, missed_objectives[_i].before),
+                                  after = answer_with(limit, missed_objectives[_i].after);
+    ck_assert_int_eq(is_objective_worse(&before, &after), missed_objectives[_i].is_worse);
+}
+END_TEST

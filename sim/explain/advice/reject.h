@@ -25,6 +25,11 @@ bool reduces_harm(const struct advice *advice, const struct fix *fix);
 /* Returns true if the fix shortens a timeout so that more running leaders are, or may be,
  * deposed. */
 bool deposes_leaders(struct advice *advice, const struct fix *fix);
+/* Returns true if the objective is missed only with the fix, or by a tenth more: of the value, or
+ * of the shortfall from a lower limit. Any change of a scenario moves a value a little, because it
+ * changes the random numbers. */
+bool is_objective_worse(const struct objective_answer *before,
+                        const struct objective_answer *after);
 /* Returns why the fix makes the scenario worse on the trial's seeds, or NULL if it does not. */
 const char *why_trial_rejects_fix(const struct change_trial *trial, const struct goal *goal,
                                   const struct fix *fix);

@@ -480,13 +480,12 @@ static double excess_over_limit(const struct objective_answer *answer)
     return answer->value.known ? fabs(answer->value.number - answer->limit->number) : HUGE_VAL;
 }
 
-/* Returns true if the objective is missed only with the fix, or by a value that is a tenth worse.
- * Any change of a scenario moves a value a little, because it changes the random numbers. */
-static bool is_objective_worse(const struct objective_answer *before,
-                               const struct objective_answer *after)
+bool is_objective_worse(const struct objective_answer *before, const struct objective_answer *after)
 {
     double was = excess_over_limit(before), is = excess_over_limit(after);
-    return is > was && (was < 0 || is - was >= fabs(before->value.number) / 10);
+    /* A tenth of an availability would be a long outage, so its shortfall is the scale. */
+    double scale = before->value.number < before->limit->number ? was : fabs(before->value.number);
+    return is > was && (was < 0 || is - was >= scale / 10);
 }
 
 /* Returns true if the fix makes an objective worse than in the unchanged scenario. Stores that
