@@ -120,3 +120,8 @@ plan removed '{"seed": 67, "duration": "125s", "cluster": {"nodes": 3, "zones": 
               {"id": "f1", "at": "36585ms", "do": "isolate", "node": "follower", "for": "12s", "optional": true},
               {"id": "f2", "at": "59065ms", "do": "disk-stall", "node": "leader", "for": "42s", "optional": true}]}'
 expect "a failed check is explained although the trial of a zone failure has no checks" 0 "$program" explain "$folder/removed.json" --runs 6 --jobs 1
+
+explain "$etcd"', "duration": "30s", "objectives": {"availability": ">= 99.9 %"},
+ "timeline": [{"at": "4s", "do": "crash", "node": ["n1", "n2", "n3"], "for": "3s"}, {"at": "6s", "do": "crash", "node": "leader"}]' -v
+tells "a run that stopped early is not compared with reruns that go on" "raftsim cannot tell, because the run did not reach its end."
+holds "  not even to measure a fault's removal" lacks "availability goes from"

@@ -238,6 +238,8 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
     const struct score own = score_of(run, &goal);
     advice->before.scores->client_wait_ns = own.client_wait_ns;
     advice->before.scores->reading = own.reading;
+    /* A trial also goes on where the run stopped for lack of a target. Those are not comparable. */
+    advice->before.scores->decided &= own.decided;
 }
 
 /* ---- screening ---- */

@@ -848,7 +848,7 @@ static bool compare_with_real_cluster(const struct run *run, struct lines *lines
 static void list_preventions(const struct explain *explain, const struct advice *advice,
                              struct lines *lines)
 {
-    for (size_t i = 0; i < advice->preventions.count; i++) {
+    for (size_t i = 0; i < advice->preventions.count && advice->before.scores->decided; i++) {
         const struct fix *fix = &advice->preventions.items[i];
         lines_add(lines, "prevent", str("%s. %s", fix->does, fix_effect_text(advice, fix)));
         add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
