@@ -47,14 +47,15 @@ holds "whose bars name the parameter" grep -q 'network loss = 5%' "$folder"/stud
 tells "the head says which row it describes" "10 seeds per row. With network loss = 0:"
 
 expect "a study's rows differ in nothing that matters" 1 "$program" report "$folder/crash.json" --runs 4 --matrix duration=30s,31s \
-    --set 'clients[0].timeout=200ms' --objective 'client.failed_share<=0.1%' --out "$folder/same"
+    --set 'clients[0].timeout=200ms' --objective 'client.failed_share<=0.1%' --objective 'leader_changes<=0' --out "$folder/same"
 read_page same
-tells "so its results are a sentence" "The same in every row: "
+tells "so its results are a sentence" "The same in every row: " "gives the same result for leader_changes <= 0"
 holds "a share has an axis in percent" grep -qF 'in the worst run (%)' "$folder"/same/*-objective-1.gp
 
-expect "a leader that pauses briefly is reported" 0 "$program" report "$folder/crash.json" --runs 20 --out "$folder/resumed" \
-    --set 'timeline=[{"at": "10s", "do": "pause", "node": "leader", "for": "700ms"}]'
+expect "a leader that pauses briefly is reported" 1 "$program" report "$folder/crash.json" --runs 20 --out "$folder/resumed" \
+    --objective 'client.wait_ms<=100ms' --set 'timeline=[{"at": "10s", "do": "pause", "node": "leader", "for": "700ms"}]'
 read_page resumed
+tells "a curve that would be almost vertical is a sentence" "In every run, client.wait_ms was between"
 tells "no phases of the cold start stand in for those of a failover" "No outage ended in an election"
 holds "  in a table or a chart" eval '! grep -qE "at the start, n =|phases.svg" "$folder/resumed/index.html"'
 tells "runs that do not differ get a sentence instead of dots" "In every run, the longest outage was 700 ms."
@@ -66,3 +67,14 @@ expect "a scenario that loses data is tuned" 0 "$program" tune "$folder/acks.jso
 read_page tuned
 holds "its page opens with a run that loses data" first_chart_is "A run with the current fetch timeout"
 tells "and tells the controller's failover from the scenario's" "Crash of the controller only" "faults isolate"
+tells "a rate that every timeout shares is a sentence" "Needless elections per month, with every timeout"
+
+expect "a longer timeout misses an objective" 1 "$program" compare "$folder/crash.json" --set cluster.raft.election_ticks=30 \
+    --objective 'failover_ms<=2900ms' --runs 4 --strict --out "$folder/slower"
+read_page slower
+holds "and the comparison opens with that objective" first_chart_is "failover_ms <= 2900ms"
+
+expect "the standard faults miss their second objective" 1 "$program" test --preset etcd-3.6 --only crash --runs 2 \
+    --objective 'leader_changes<=5' --objective 'failover_ms<=500ms' --out "$folder/faults"
+read_page faults
+holds "and open with that objective" first_chart_is "failover_ms <= 500ms"
