@@ -236,10 +236,13 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
                (uint32_t)min_u64(min_u64(trials->count, SCREENING_TRIALS), max_u64(affordable, 1)));
     /* A trial's actions are optional, so it may stop waiting for an endless outage sooner. */
     const struct score own = score_of(run, &goal);
-    advice->before.scores->client_wait_ns = own.client_wait_ns;
     advice->before.scores->reading = own.reading;
-    /* A trial also goes on where the run stopped for lack of a target. Those are not comparable. */
-    advice->before.scores->decided &= own.decided;
+    /* A trial also goes on where the run stopped for lack of a target. The run's figures are then
+     * not comparable, and a limit that only they miss gives nothing to fix. */
+    if (own.decided)
+        advice->before.scores->client_wait_ns = own.client_wait_ns;
+    else if (goal.gauge == GAUGE_LIMIT)
+        advice->before.scores->decided = false;
 }
 
 /* ---- screening ---- */
