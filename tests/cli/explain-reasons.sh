@@ -119,6 +119,7 @@ plan lookup '{"duration": "75s", "seed": 275,
 "$program" explain "$folder/lookup.json" --runs 1 --jobs 1 >"$folder/out"
 tells "a producer that asks a paused broker for the leader waits for the reply" "asked b2 for the leader, and got no reply for"
 tells "  and a paused successor is named as such" "b2 was elected, although it was paused."
+holds "  and a controller that stayed is not said to be lost" lacks "controller was lost too"
 
 plan resumed '{"duration": "60s", "seed": 467,
  "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "5ms"]}},

@@ -33,7 +33,7 @@ refused "a single node has no follower" "needs a second node" new --nodes 1 --fa
 generate_scenario --fault pause --objective 'client.wait_ms.p99<=5s'
 holds "--objective replaces the suggested objectives, and gets enough seeds" scenario_satisfies '
     .objectives == {"client.wait_ms.p99": "<= 5s"} and .sweep.seeds == "1..400"'
-refused "an objective with an unknown metric" "--objective: " new --objective 'nosuch<=5s'
+refused "an objective with an unknown metric" "--objective: unknown metric" new --objective 'nosuch<=5s'
 
 # ---- settings files ----
 

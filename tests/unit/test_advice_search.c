@@ -589,6 +589,19 @@ TEST(the_size_in_json_includes_the_outage_of_a_partition_without_clients)
 }
 END_TEST
 
+TEST(a_score_counts_the_faults_before_the_first_leader_and_a_harmless_lack_of_a_quorum)
+{
+    struct advised *it = advised_run(SECONDS(8) ETCD THEN(
+        FOR("1ms", "pause", "n3", "5ms") AND DO("3s", "pause", "'node': 'all', 'for': '500ms'")));
+    const struct score score =
+        score_of(it->run, &(struct goal){HARM_not_survived, GAUGE_LENGTH, .timeout_ns = NS_PER_S});
+    ck_assert_uint_eq(score.early_faults, 1);
+    ck_assert(!harms_have(score.harms, HARM_not_survived));
+    ck_assert_uint_eq(score.amount, 500 * NS_PER_MS);
+    advised_free(it);
+}
+END_TEST
+
 TEST(the_budget_counts_the_packets_of_large_commands)
 {
     struct advised *it = advised_run(

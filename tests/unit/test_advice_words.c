@@ -309,6 +309,12 @@ static const struct {
      "No setting ... the time without a leader ... These changes did not help: do A; do B. ... "
      "!trade-off ... !no configurable",
      {FIX(a, SETTING, USELESS), FIX(b, SETTING, USELESS)}},
+    {"lost writes that are intact are counted apart",
+     BRIEF,
+     {.trials.goal = {HARM_data_lost, GAUGE_COUNT},
+      .before = RUNS(.amount = 60, .lost = 60, .destroyed = 20)},
+     "60 (40 only on nodes that stay down)",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = RUNS(.amount = 0))}},
     {"only -v lists what was tried",
      BRIEF,
      {OUTAGE},

@@ -238,6 +238,10 @@ static const struct {
                        "{'at': '3500ms', 'do': 'campaign', 'node': 'n2'}]",
      FAILURE_HEARD},
     {THREE_WITH_LEASES "{'at': '3500ms', 'do': 'campaign', 'node': 'n2'}]", FAILURE_LEASE},
+    /* Of two voters, the leader's refusal decides. */
+    {THREE_WITH_LEASES "{'at': '2s', 'do': 'remove-node', 'node': 'n3'},"
+                       "{'at': '3500ms', 'do': 'campaign', 'node': 'n2'}]",
+     FAILURE_LEASE},
 };
 
 TEST_EACH(neither_the_leaders_refusal_nor_its_heartbeat_hides_why_a_pre_vote_failed, 0,
