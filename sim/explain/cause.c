@@ -422,6 +422,10 @@ const char *most_frequent_cause_text(const struct explain *explain)
         /* The clause of this cause says "deposed", which is untrue of a leader that stalled. */
         if (cause == CAUSE_UNPLANNED && explain->page.episodes[i].awaited != AWAITED_NOTHING)
             continue;
+        /* Nor was a leader blocked that exited on a failed write. */
+        if (fault_has_any_effect(fault_causing_outage(explain, &explain->page.episodes[i]),
+                                 EFFECT(FAILS_WRITES)))
+            continue;
         uint64_t held_ns =
             cause == CAUSE_DISK ? write_duration_ns(explain, &explain->watch->lost_leaders[i]) : 0;
         most = ++counts[cause] > counts[most] ? cause : most;

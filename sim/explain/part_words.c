@@ -149,7 +149,9 @@ const char *requests_despite_leader_text(const struct explain *explain, struct r
         return IF(*requests, "In that time, %s.", requests);
     return str("There was a leader for %s of %s, but %s.",
                str_span(interval_length_ns(part.time) - leaderless_ns),
-               part.kind == PART_FAILURES ? "the period of failures" : "the client's wait",
+               part.kind == PART_FAILURES ? "the period of failures"
+               : part.kind == PART_OTHER  ? "that period"
+                                          : "the client's wait",
                requests);
 }
 

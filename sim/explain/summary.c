@@ -437,10 +437,10 @@ static const char *leader_losses_summary(const struct explain *explain, uint32_t
                      IF(!is_brief(explain) || has_total,
                         "In addition, the election at startup took %s.", startup),
                      most_frequent_cause_text(explain),
-                     str("The %s outage began %s",
-                         worst->outcome == OUTCOME_OPEN ? "last"
-                         : worst == longest             ? "longest"
-                                                        : "deciding",
+                     str("The %s began %s",
+                         worst->outcome == OUTCOME_OPEN ? "last outage"
+                         : worst == longest             ? "longest outage"
+                                                        : "outage that matters here",
                          loss_and_end_text(explain, at)),
                      details,
                      IF(longest != worst, "The longest outage, from %s, took %s.",
@@ -606,6 +606,10 @@ const char *explain_failed_start(const struct scenario *scenario, uint64_t seed)
 
 const char *stopped_early_text(const struct explain *explain)
 {
-    return IF(explain->run->end == RUN_LIMIT && explain->run->verdict == VERDICT_UNDECIDED,
-              "This run is incomplete and undecided: %s.", explain->run->why);
+    const struct run *run = explain->run;
+    if (run->end == RUN_MISSED_TARGET) /* an undecided run's head says so */
+        return IF(run_verdict_with_objectives(run) != VERDICT_UNDECIDED,
+                  "This run stopped early, because %s.", run->why);
+    return IF(run->end == RUN_LIMIT && run->verdict == VERDICT_UNDECIDED,
+              "This run is incomplete and undecided: %s.", run->why);
 }

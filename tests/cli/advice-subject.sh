@@ -109,7 +109,7 @@ plan halves '{"duration": "50s", "seed": 772, "network": {"transport": "tcp", "l
  "timeline": [{"at": "12s", "do": "delay", "for": "11s", "from": "n2", "both": true, "add": "2s"}, {"at": "13s", "do": "pause", "node": "n1", "for": "22s"}]}'
 "$program" explain "$folder/halves.json" --runs 3 --jobs 1 >"$folder/out"
 holds "a fault that doubles the outage is named, although the clients wait as long without it" \
-    says_like "Cause: the process pause on n1[^.]*\. It was made worse by the added latency"
+    says_like "Cause: [^.]*(\. It was made worse by )?the added latency from n2"
 holds "a fix shows the measure of the verdict, and not only the wait" \
     says_like "enough CPU and memory\. Longest time without a partition leader: 2[0-9.]+ s to 0 ms\. Clients. longest wait"
 
@@ -125,3 +125,22 @@ explain "$etcd"', "duration": "30s", "objectives": {"availability": ">= 99.9 %"}
  "timeline": [{"at": "4s", "do": "crash", "node": ["n1", "n2", "n3"], "for": "3s"}, {"at": "6s", "do": "crash", "node": "leader"}]' -v
 tells "a run that stopped early is not compared with reruns that go on" "raftsim cannot tell, because the run did not reach its end."
 holds "  not even to measure a fault's removal" lacks "availability goes from"
+
+k3s='"cluster": {"nodes": 3, "raft": {"preset": "k3s"}}, "clients": [{"propose": {"every": "250ms"}, "timeout": "2s"}]'
+explain "$k3s"', "duration": "40s", "objectives": {"failover_ms": "<= 4s"},
+ "timeline": [{"at": "12s", "do": "disk-stall", "node": "leader", "for": "15s"}]'
+tells "a shorter timeout is tried for a missed limit, although the stalled leader was still running" "Halve the election timeout"
+
+explain "$k3s"', "duration": "40s", "objectives": {"client.wait_ms": "<= 2s"},
+ "timeline": [{"at": "12s", "do": "crash", "node": "leader"}, {"at": "15s", "do": "pause", "node": "leader", "for": "5s"}]'
+tells "a run that stopped at an unmatched target says so" "This run stopped early, because" "matched no target"
+holds "  and gets no advice that rests on longer reruns" lacks -E "Better in|rests on|HOW TO GET"
+
+explain "$(kafka "$three_replicas")"', "duration": "70s", "timeline": [{"at": "8s", "do": "destroy", "node": "b2", "for": "25s"},
+ {"at": "14s", "do": "isolate", "node": "b1", "for": "40s"}, {"at": "23s", "do": "crash", "node": "b1", "power": true, "for": "15s"}]'
+holds "the cause of a partition's outage is found although the producer waits as long without it" \
+    says_like "unavailable for writes.*Cause: [^.]*disk loss on b2"
+
+explain '"duration": "40s", "cluster": {"nodes": 5, "raft": {"preset": "nomad"}}, "clients": [{"propose": {"every": "200ms"}, "timeout": "1s"}],
+ "timeline": [{"at": "8s", "do": "disk-full", "node": "leader", "for": "10s"}, {"at": "25s", "do": "disk-slow", "node": "leader", "fsync": "400ms", "for": "8s"}]'
+holds "a leader that exited on a full disk was not blocked by a slow write" says_like "In [0-9] of the outages, a slow disk write"

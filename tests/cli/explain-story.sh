@@ -24,7 +24,7 @@ raft '"objectives": {"failover_ms@late": "<= 100ms"}, "windows": {"late": ["11s"
     "timeline": [{"at": "3s", "do": "pause", "node": "all", "for": "5s"}, {"at": "12s", "do": "crash", "node": "leader", "for": "4s"}]'
 explain
 tells "the outage that missed the objective is told, although another is longer" \
-    "The longest outage, from 3.000 s" "The deciding outage began at 12.000 s"
+    "The longest outage, from 3.000 s" "The outage that matters here began at 12.000 s"
 
 kafka "$replicated" '"clients": ['"$producer"'], "objectives": {"client.wait_ms": "<= 3s"},
     "timeline": [{"at": "10s", "do": "disk-slow", "node": "partition-leader:t/0", "fsync": "600ms", "for": "10s"}]'

@@ -34,7 +34,10 @@ HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader"
 HARM = f"({'|'.join(HARMS)})"
 ENDLESS = {"no-leader", "partitions-down", "clients-unserved"}
 LENGTHS_OF_HARMS = {"Longest time without a partition leader": "long-outage", "Time without service": "client-outage",
-                    "Time spent waiting for the fault to end": "not-survived", "Longest delay in a backlog": "backlog"}
+                    "Time unavailable for writes": "client-outage", "Longest delay in a backlog": "backlog",
+                    **dict.fromkeys(("Time without a working quorum", "Time behind a stuck leader", "Time behind a stuck controller",
+                                     "Time with too few replicas", "Longest stall without a failover",
+                                     "Time spent waiting for a repair"), "not-survived")}
 # The metrics that grow with a problem.
 SIZES = ["data.lost", "client.wait_ms", "partition.longest_outage_ms", "outage.total_ms", "terms.begun"]
 # The actions that a noun of the cause may stand for.

@@ -159,7 +159,7 @@ def longest_outage_matches(ctx, begin, took):
     return begin.contains(longest.begin) and took.contains(longest.end - longest.begin)
 
 
-@checks_sentence("^The deciding outage began at {t}")
+@checks_sentence("^The outage that matters here began at {t}")
 def is_an_outage(ctx, begin):
     return begin.contains(ctx.begin)
 

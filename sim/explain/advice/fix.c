@@ -50,8 +50,11 @@ const char *fix_price(const struct fix *fix)
 struct fix *fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
 {
     struct fix *pair = fix_add(pairs, first->kind);
-    /* Describe a change to the cluster before an operation that moves its leader. */
-    bool swaps = first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
+    /* Describe a change to the cluster before an operation that moves its leader. But an "If"
+     * comes first, because the gain needs both fixes. */
+    bool swaps = first->assumes_plan != second->assumes_plan
+                     ? second->assumes_plan
+                     : first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
     const struct fix *const both[] = {swaps ? second : first, swaps ? first : second};
     const char *does[countof(both)], *instructions[countof(both)];
     for (size_t i = 0; i < countof(both); i++) {

@@ -217,7 +217,7 @@ struct score comparable_baseline(const struct goal *goal, const struct score *be
     /* Without this harm, a run's amount is its longest wait. That may be a different wait than the
      * harm, so compare it with the longest wait of the run without the fix. */
     struct score baseline = *before;
-    if (goal->gauge == GAUGE_LENGTH && goal->harm == HARM_client_outage &&
+    if (goal->gauge == GAUGE_LENGTH && goal->harm == HARM_client_outage && !goal->of_writes &&
         !harms_have(after->harms, goal->harm))
         baseline.amount = max_u64(before->amount, before->wait_ns);
     return baseline;
@@ -312,7 +312,8 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     if ((sums.runs - unlike) * 2 < count ||
         (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
-    if (goal->gauge == GAUGE_PARTITION && !restores_service(&sums, fix, judgement.level))
+    if ((goal->gauge == GAUGE_PARTITION || (goal->gauge == GAUGE_LENGTH && goal->of_writes)) &&
+        !restores_service(&sums, fix, judgement.level))
         judgement.level = LEVEL_SAME;
     /* A stalled leader is noticed by the requests that wait for it. Fewer of those are no gain. */
     if (fix->traits & HURRIES_CLIENTS && !fix->second &&

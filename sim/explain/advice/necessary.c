@@ -8,14 +8,6 @@
 
 enum { NODES_MAX = 8 };
 
-static bool is_harmless_in_all_runs(const struct trial_variant *variant)
-{
-    for (uint32_t i = 0; i < variant->tried; i++)
-        if (variant->scores[i].harms)
-            return false;
-    return true;
-}
-
 void add_necessary_cause(struct advice *advice, struct cause_removal removal)
 {
     strs_add(&advice->necessary, removal.name);
@@ -51,9 +43,10 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
                (judgement.level != LEVEL_SAME || judgement.wins >= judgement.losses);
     /* The harm does not count as gone while a more serious harm remains, because the serious harm
      * may only be hiding the lesser one. */
-    bool is_gone = judgement.level == LEVEL_GONE ||
-                   (judgement.level == LEVEL_LOWER && advice->trials.goal.harm != HARM_COUNT &&
-                    is_harmless_in_all_runs(&fix.variant));
+    bool is_gone =
+        judgement.level == LEVEL_GONE ||
+        (advice->trials.goal.harm != HARM_COUNT && fix.variant.scores->decided &&
+         !fix.variant.scores->harms && (!judgement.pairs || judgement.wins * 2 > judgement.pairs));
     return is_gone && judgement.left >= advice->trials.worst_harm.harm &&
            fix.variant.scores[0].amount < advice->before.scores[0].amount;
 }

@@ -262,8 +262,9 @@ static bool changes_only_incidental_faults(const struct advice *advice, const st
 
 /* Returns true if the fix is not worth a rerun. Only a harm justifies giving up a
  * protection, and an ordinary failover is no reason to remove its fault or a server. Shorter
- * timeouts are skipped if they are risky, or if a running leader was already deposed with the
- * current ones. The fixes of a pair have passed the first of these tests on their own. */
+ * timeouts are skipped if they are risky. Unless a limit is missed, they are also skipped if a
+ * running leader was already deposed with the current ones. The fixes of a pair have passed the
+ * first of these tests on their own. */
 static bool should_skip_fix(struct advice *advice, const struct fix *fix)
 {
     return (advice->trials.goal.harm == HARM_COUNT && fix->effort == EFFORT_RISKY) ||
@@ -271,7 +272,8 @@ static bool should_skip_fix(struct advice *advice, const struct fix *fix)
             !fix->condition) ||
            changes_only_incidental_faults(advice, fix) ||
            (!fix->second && shortens_timeout_too_much(advice, fix, true)) ||
-           (fix->shortens && advice->before.scores[0].deposed);
+           (fix->shortens && advice->before.scores[0].deposed &&
+            advice->trials.goal.gauge != GAUGE_LIMIT);
 }
 
 static void sort_by_rank(struct fixes *fixes)
@@ -514,7 +516,6 @@ static bool worsens_objective(struct search *search, struct fix *fix)
     if (!before->count)
         *before = sample_objectives(search, base);
     const struct objective_answers answers = sample_objectives(search, &changed);
-    const struct objective_answers own = run_objectives(search->explain->run);
     for (uint32_t i = 0; i < answers.count && !fix->misses; i++) {
         const struct objective_answer *after = &answers.items[i];
         if (is_objective_worse(&before->items[i], after))
@@ -524,7 +525,7 @@ static bool worsens_objective(struct search *search, struct fix *fix)
         else if (excess_over_limit(after) >= 0)
             strs_add(&fix->still_misses,
                      JOIN(" ", objective_name_text(after),
-                          IF(excess_over_limit(&own.items[i]) < 0, "in some runs")));
+                          IF(after->runs_missed < after->runs, "in some runs")));
     }
     scenario_close(&changed);
     return fix->misses;

@@ -550,7 +550,7 @@ static bool ends_without_leader(const struct explain *explain)
 
 struct recovery_steps list_recovery_steps(const struct explain *explain)
 {
-    if (run_shows_library_bug(explain->run))
+    if (run_shows_library_bug(explain->run) || explain->run->end == RUN_MISSED_TARGET)
         return (struct recovery_steps){0};
     bool is_offline = find_offline_partitions(explain).count > 0;
     bool partitions_work = !is_offline && !find_starved_partitions(explain).count;

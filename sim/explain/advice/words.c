@@ -350,7 +350,8 @@ static const char *wait_change_text(const struct advice *advice, const struct fi
     bool falls = falls_by_a_tenth(before->client_wait_ns, after->client_wait_ns) &&
                  before->client_wait_ns > NS_PER_S && !ends_without_service(after);
     const struct goal *goal = &advice->trials.goal;
-    bool outlasts_gain = (goal->gauge == GAUGE_LEADERLESS || goal->gauge == GAUGE_PARTITION) &&
+    bool outlasts_gain = (goal->gauge == GAUGE_LEADERLESS || goal->gauge == GAUGE_PARTITION ||
+                          goal->gauge == GAUGE_LENGTH) &&
                          !falls && after->client_wait_ns > NS_PER_S &&
                          after->client_wait_ns > 2 * problem_size_to_show(goal, after);
     return SENTENCES(

@@ -27,7 +27,7 @@ static const struct {
     [HARM_followers_behind] = {GAUGE_COUNT, .name = "lagging followers"},
     [HARM_long_outage] = {.gauge = GAUGE_LEADERLESS},
     [HARM_client_outage] = {GAUGE_LENGTH, .name = "time without service"},
-    [HARM_not_survived] = {GAUGE_LENGTH, .name = "time spent waiting for the fault to end"},
+    [HARM_not_survived] = {.gauge = GAUGE_LENGTH},
     [HARM_requests_failed] = {GAUGE_COUNT, .name = "recurring request failures"},
     [HARM_backlog] = {GAUGE_LENGTH, .name = "longest delay in a backlog"},
     [HARM_records_dropped] = {GAUGE_COUNT, .name = "dropped records"},
@@ -263,12 +263,11 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
     case GAUGE_LENGTH: {
         const struct harm_sign sign = harm_detect(goal->harm, &original_limits);
         if (goal->harm == HARM_not_survived)
-            return max_u64(sign.count
-                               ? sign.length_ns
-                               : longest_fault_wait_like(&original_limits, goal->sign_subject),
-                           run->yardstick.hidden.longest_ns);
+            return max_u64(sign.length_ns, score->fault_wait_ns);
         /* The size of client-outage includes the cold start, and omits waits below a second. */
-        uint64_t ordinary_ns = goal->harm == HARM_client_outage ? score->wait_ns : sign.size_ns;
+        uint64_t ordinary_ns = goal->of_writes                    ? score->unwritable_ns
+                               : goal->harm == HARM_client_outage ? score->wait_ns
+                                                                  : sign.size_ns;
         return sign.count ? sign.length_ns : ordinary_ns;
     }
     case GAUGE_PARTITION:
@@ -296,8 +295,11 @@ uint64_t harm_size_of(const struct run *run, const struct goal *goal)
     struct score score = score_of(run, goal);
     score.wait_ns = longest_stall_ns(run, &score);
     score.client_wait_ns = 0;
+    score.fault_wait_ns = score.amount;
+    struct goal of_waits = *goal;
+    of_waits.of_writes = false;
     if (score.decided && goal->harm == HARM_client_outage)
-        score.amount = measure_quantity_to_reduce(run, goal, &score);
+        score.amount = measure_quantity_to_reduce(run, &of_waits, &score);
     return problem_size_to_show(goal, &score);
 }
 
@@ -386,6 +388,9 @@ struct score score_of(const struct run *run, const struct goal *goal)
     score.ordinary &= !run->yardstick.hidden.count;
     score_partition_leader_losses(run, &score);
     score.ordinary &= score.losses || !longest_unexplained_wait(run);
+    if (goal->harm == HARM_not_survived && goal->gauge == GAUGE_LENGTH)
+        score.fault_wait_ns = max_u64(longest_fault_wait_like(&view, goal->sign_subject),
+                                      run->yardstick.hidden.longest_ns);
     if (goal->gauge == GAUGE_LIMIT) {
         score.reading = read_limited_measure(run, &goal->limit);
         score.decided &= score.reading.is_measured;
@@ -410,6 +415,8 @@ static struct goal goal_of_harm(const struct run *run, enum harm_id harm, enum g
                    : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
     goal.shows_catch_up = goal.harm == HARM_followers_behind && longest_catch_up_ns(run, &goal);
     goal.sign_subject = harm == HARM_COUNT ? 0 : run->account.signs[harm].subject;
+    goal.of_writes =
+        harm == HARM_client_outage && is_outage_of_writes(&view, &run->account.signs[harm]);
     goal.of_partitions = measures_of_topics(run->measures);
     goal.of_controller = has_controller(run);
     goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
@@ -464,6 +471,10 @@ static const char *quantity_noun(const struct goal *goal)
     enum gauge shown = shown_gauge(goal);
     if (shown == GAUGE_LIMIT)
         return goal->limit.is_clients_wait ? "clients' longest wait" : NULL;
+    if (goal->harm == HARM_not_survived)
+        return fault_wait_noun(goal->sign_subject);
+    if (goal->of_writes)
+        return "time unavailable for writes";
     if (goal->harm == HARM_data_lost && goal->of_partitions)
         return "lost records";
     if (shown == GAUGE_LEADERLESS && goal->of_controller)
@@ -502,5 +513,7 @@ uint64_t problem_size_to_show(const struct goal *goal, const struct score *score
         return score->leaderless_ns;
     if (goal->shows_catch_up)
         return score->catch_up_ns;
+    if (goal->harm == HARM_not_survived && goal->gauge == GAUGE_LENGTH)
+        return score->fault_wait_ns;
     return goal_shows_wait(goal) ? reported_wait_ns(score) : score->amount;
 }

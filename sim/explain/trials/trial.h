@@ -17,6 +17,7 @@ struct goal {
     enum gauge gauge;
     bool with_start;           /* the startup election counts as time without a leader */
     bool of_partitions;        /* the scenario has topics */
+    bool of_writes;            /* the harm is a partition's outage, and not a client's wait */
     bool of_controller;        /* the Raft leader is the controller of those topics */
     bool shows_catch_up;       /* lagging followers are shown as the time spent on snapshots */
     struct missed_limit limit; /* only for GAUGE_LIMIT */
@@ -56,6 +57,7 @@ struct score {
      * Raft's clients use the first. May be 0 if the wait was shorter than LONG_WAIT_NS. */
     uint64_t fault_waits_ns[WAIT_GROUPS];
     uint64_t leaderless_ns, catch_up_ns;
+    uint64_t fault_wait_ns;  /* for not-survived: the longest wait of the goal's kind */
     uint64_t lost;           /* acknowledged records or entries that were lost */
     uint64_t destroyed;      /* the lost ones that no node has, not even one that is down */
     uint32_t early_faults;   /* faults that began before the first leader was elected */

@@ -75,6 +75,11 @@ struct flow_id decode_client_or_partition(uint32_t encoded);
  * of not-survived with this `subject` reports: without a quorum, behind a stuck leader, and so on.
  */
 uint64_t longest_fault_wait_like(const struct harm_view *view, uint32_t subject);
+/* Names that kind of wait, as in "time without a working quorum". */
+const char *fault_wait_noun(uint32_t subject);
+/* Returns true if a sign of client-outage reports a time in which a partition could not accept
+ * writes, rather than a client's wait. */
+bool is_outage_of_writes(const struct harm_view *view, const struct harm_sign *sign);
 /* Returns true if this outage alone amounts to the harm not-survived. */
 bool is_outage_not_survived(const struct harm_view *view, struct outage_index *outages,
                             const struct outage *outage);

@@ -179,6 +179,12 @@ static bool is_wait_of_producer(const struct harm_view *view, const struct harm_
     return begins && ends;
 }
 
+bool is_outage_of_writes(const struct harm_view *view, const struct harm_sign *sign)
+{
+    return decode_client_or_partition(sign->subject).kind == FLOW_PARTITION &&
+           !is_wait_of_producer(view, sign);
+}
+
 static const char *describe_missing_service(const struct harm_view *view,
                                             const struct harm_sign *result)
 {
@@ -202,7 +208,7 @@ static const char *describe_client_outage(const struct harm_view *view,
 {
     struct flow_id who = decode_client_or_partition(result->subject);
     const struct interval period = {result->began_ns, result->ended_ns};
-    bool is_gap = who.kind == FLOW_PARTITION && !is_wait_of_producer(view, result);
+    bool is_gap = is_outage_of_writes(view, result);
     return str("%s %s for %s%s%s", client_or_partition_text(view->cluster->scenario, who),
                describe_missing_service(view, result), str_span(result->length_ns),
                IF(result->count > 1, " across %s %s between %s and %s", str_count(result->count),
@@ -215,7 +221,7 @@ static struct run_part find_part(const struct harm_view *view, const struct harm
 {
     const struct flow_id who = decode_client_or_partition(result->subject);
     const struct interval time = {result->began_ns, result->ended_ns};
-    bool is_gap = who.kind == FLOW_PARTITION && !is_wait_of_producer(view, result);
+    bool is_gap = is_outage_of_writes(view, result);
     const struct run_part longest = longest_outage_part(
         view->measures, is_gap ? OUTAGES_OF(WRITES) : OUTAGES_OF(CLIENT), &who, time);
     /* A wait for a group's coordinator is not in the list of outages. */

@@ -342,6 +342,17 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
     return *result;
 }
 
+const char *fault_wait_noun(uint32_t subject)
+{
+    static const char *const nouns[REASONS] = {[NO_QUORUM] = "time without a working quorum",
+                                               [LEADER_STUCK] = "time behind a stuck leader",
+                                               [TOO_FEW_REPLICAS] = "time with too few replicas",
+                                               [REQUESTS_STUCK] =
+                                                   "longest stall without a failover",
+                                               [NO_RECOVERY] = "time spent waiting for a repair"};
+    return nouns[subject % REASONS];
+}
+
 bool find_flow_not_survived(const struct harm_sign *sign, struct flow_id *who)
 {
     enum reason reason = sign->subject % REASONS;
