@@ -16,7 +16,7 @@ from typing import Any, Callable, Iterator
 Json = dict[str, Any]
 Sets = tuple[str, ...]
 
-FIGURE = r"((?:at least )?[\d.,]+(?: (?:ms|s|min|h))?)"
+FIGURE = r"((?:at least |just over )?[\d.,]+(?: (?:ms|s|min|h))?)"
 OFFLINE = r"(?: \((all|[\d,]+) only on nodes that stay down\))?"
 UNITS = {"": 1, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}
 OTHER_SEEDS = 4
@@ -94,7 +94,7 @@ REMARKS = re.compile(
 
 def agrees(figure: str, value: float | None) -> bool:
     """Returns whether a printed figure is `value`, a count or milliseconds, after rounding."""
-    number, _, unit = figure.removeprefix("at least ").replace(",", "").partition(" ")
+    number, _, unit = figure.removeprefix("at least ").removeprefix("just over ").replace(",", "").partition(" ")
     slack = 0.501 * 10 ** -len(number.partition(".")[2]) * UNITS[unit] if unit else 0
     printed = float(number) * UNITS[unit]
     return abs(printed - (value or 0)) <= min(slack, max(printed * 0.006, 0.006)) or (

@@ -79,7 +79,9 @@ const char *reading_text(const struct missed_limit *limit, const struct reading 
     double number = reading->value.number;
     if (!reading->value.known)
         return reading->meets ? "none" : "unbounded";
-    return str("%s%s", IF(reading->at_least, "at least "),
+    bool rounds_to_limit = limit->is_time && !reading->meets && number > limit->bound->number &&
+                           strcmp(str_span_ms(number), str_span_ms(limit->bound->number)) == 0;
+    return str("%s%s", reading->at_least ? "at least " : IF(rounds_to_limit, "just over "),
                limit->is_time        ? str_span_ms(number)
                : limit->bound->share ? str("%s %%", str_number(100 * number, 2))
                                      : str_number(number, 4));
