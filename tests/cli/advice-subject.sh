@@ -144,3 +144,16 @@ holds "the cause of a partition's outage is found although the producer waits as
 explain '"duration": "40s", "cluster": {"nodes": 5, "raft": {"preset": "nomad"}}, "clients": [{"propose": {"every": "200ms"}, "timeout": "1s"}],
  "timeline": [{"at": "8s", "do": "disk-full", "node": "leader", "for": "10s"}, {"at": "25s", "do": "disk-slow", "node": "leader", "fsync": "400ms", "for": "8s"}]'
 holds "a leader that exited on a full disk was not blocked by a slow write" says_like "In [0-9] of the outages, a slow disk write"
+
+explain "$etcd"', "duration": "30s", "objectives": {"client.wait_ms": "<= 5s"},
+ "timeline": [{"at": "4s", "do": "crash", "node": "follower", "for": "20s"}, {"at": "6s", "do": "delay", "from": "leader", "add": "3s", "for": "15s"}]'
+tells "five voters are advised if a fault on one voter's links costs the quorum" "Run 5 voters instead of 3"
+
+explain '"duration": "45s", "seed": 334, "cluster": {"nodes": 3, "raft": {"preset": "nomad"}}, "clients": [{"propose": {"every": "250ms"}}],
+ "objectives": {"failover_ms": "<= 5s"}, "timeline": [{"at": "10ms", "do": "campaign", "node": "n2"}, {"at": "4s", "do": "crash", "node": "n1", "for": "9s"},
+ {"at": "5s", "do": "disk-stall", "node": "n3", "for": "9s"}, {"at": "12s", "do": "disk-stall", "node": "n2", "for": "25s"}]'
+tells "the faults that miss the limit together are mentioned beside a later cause" "The other faults together would also miss the limit."
+
+explain "$(kafka "$three_replicas")"', "duration": "40s", "elector": {"timeout": "18s"}, "objectives": {"failover_ms": "<= 12s"},
+ "timeline": [{"at": "5s", "do": "crash", "node": "b1"}]' --format json
+holds "undoing a setting and halving it are one fix" json_has "[$numbered | select(.own_names == \"broker.session.timeout.ms = 9000\")] | length == 1"

@@ -351,6 +351,12 @@ def aggravating(case: Case, _: Entry, listed: str) -> bool | None:
     return all_known([*named, *(path is not None and makes_worse(path) for path in named_paths(case, listed))])
 
 
+@claim(r"^The other faults together would also miss the limit\.$")
+def others_miss_together(case: Case, entry: Entry) -> bool | None:
+    path = named_paths(case, entry.text)[0]
+    return path is not None and case.run(case.base + (f"{path}.for=0s" if "for" in case.entry_at(path) else f"{path}=null",))["verdict"] != "pass"
+
+
 @claim(r"^None of them does as much harm alone, and ")
 def none_is_enough(case: Case, _: Entry) -> bool:
     return needs_several(case, [])

@@ -62,6 +62,7 @@ struct advice {
      * without which the outage or the wait is much shorter. For a missed limit, `also_enough` takes
      * its place: each other fault that misses the limit on its own. */
     struct strs aggravating, also_enough;
+    bool others_miss_together; /* no other fault misses the limit alone, but together they do */
     /* The paths of the entries that matter only because they kept another entry from helping */
     struct strs incidental;
     /* The removal of each named fault that no advised fix removes. These are measured, but not

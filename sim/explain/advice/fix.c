@@ -288,8 +288,8 @@ static bool check_and_fill_in_fix(const struct fixes *fixes, const struct fixes 
         ok = changed.clients[i].listens || !fixes->scenario->clients[i].listens;
     if (ok)
         fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
-    for (size_t i = 0; ok && fix->undone && *fix->own && i < kept->count; i++)
-        ok = strcmp(kept->items[i].own, fix->own) != 0;
+    for (size_t i = 0; ok && *fix->own && i < kept->count; i++)
+        ok = !(fix->undone || kept->items[i].undone) || strcmp(kept->items[i].own, fix->own) != 0;
     scenario_close(&changed);
     return ok;
 }

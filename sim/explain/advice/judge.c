@@ -319,6 +319,11 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     if (fix->traits & HURRIES_CLIENTS && !fix->second &&
         (goal->gauge == GAUGE_LEADERLESS || goal->limit.of_failovers))
         judgement.level = LEVEL_SAME;
+    /* A failover counts from the latest fault on the leader. Stopping that leader may only restart
+     * the count, so the clients must gain too. */
+    if (goal->limit.of_failovers && fix->traits & LOSES_SERVER &&
+        !is_at_most_percent(sums.wait_ns, 85))
+        judgement.level = LEVEL_SAME;
     /* If a cluster keeps losing its leader, other timers only change which runs end without one. */
     if (goal->harm == HARM_no_leader && fix->traits & TIMERS && judgement.level == LEVEL_LOWER &&
         judgement.left != HARM_COUNT)

@@ -4,6 +4,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/cluster/sets.h"
+#include "sim/config/syntax/outline.h"
 #include "sim/explain/advice/fix.h"
 #include "sim/explain/summary.h"
 #include "sim/study/batch/batch.h"
@@ -216,8 +217,8 @@ static uint32_t outages_after_crash(struct trials *trials, const struct trial_va
     return harms & (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
 }
 
-/* Returns true if some outage lacked a quorum or never ended. Only then are more voters worth
- * proposing; otherwise they would just make a fault less likely to hit the leader. */
+/* Returns true if some outage lacked a quorum or never ended. After a single fault that left a
+ * quorum, more voters would just make the fault less likely to hit the leader. */
 static bool outage_lacked_quorum_or_never_ended(const struct run *run)
 {
     const struct episode *outages;
@@ -328,6 +329,20 @@ static void propose_rack_awareness(struct fixes *fixes)
 
 /* ---- more voters and brokers ---- */
 
+/* Returns the node whose links to all others the fault hits, if the scenario does not list those
+ * others. The fault would then hit its links to an added node too. Otherwise returns 0. */
+static uint32_t node_with_faulty_links(const struct fixes *fixes, const struct deed *fault)
+{
+    bool is_sender = raft_set_count(&fault->from) == 1;
+    const struct raft_set *own = is_sender ? &fault->from : &fault->to;
+    const cJSON *peers =
+        json_member(timeline_entry_json(fixes, &fixes->scenario->items[fault->item]),
+                    is_sender ? "to" : "from");
+    bool are_all =
+        !peers || (cJSON_IsString(peers) && is_one_of("all others followers", peers->valuestring));
+    return raft_set_count(own) == 1 && are_all ? raft_set_next(own, 0) : 0;
+}
+
 /* Returns true if an added node would escape the faults only because the scenario does not name it.
  * The fix would then look too good. `peers` are the existing voters or brokers. There are two
  * cases:
@@ -342,6 +357,8 @@ static bool would_new_node_escape_faults(const struct fixes *fixes, const struct
     struct raft_set hit[CAUSE_COUNT] = {0};
     for (const struct deed *fault = NULL; (fault = fault_next(fixes->run->cluster, &any, fault));) {
         uint32_t isolated = isolated_node(fixes, fault);
+        if (!isolated && fault->action->cause == CAUSE_LINK)
+            isolated = node_with_faulty_links(fixes, fault);
         struct raft_set *all = &hit[isolated ? CAUSE_ISOLATE : fault->action->cause];
         if (isolated)
             raft_set_add(all, isolated);
@@ -460,12 +477,33 @@ static void propose_promoting_learners(struct fixes *fixes)
         override_members(fixes, fix, &shape);
 }
 
+/* Returns true if two timeline entries' faults were active during one outage of the leader. Voters
+ * that are slow or cut off in one direction may cost a quorum although they count as reachable. */
+static bool outage_had_two_faults(const struct run *run)
+{
+    const struct episode *outages;
+    for (uint32_t i = measures_episodes(run->measures, &outages); i-- > 1;) {
+        uint64_t from_ns = outages[i].begin_ns;
+        const struct fault_query during = {
+            .during = timespan(from_ns, from_ns + outage_duration_ns(run, &outages[i])),
+            .lasting = true,
+            .noticed = true};
+        const struct deed *first = fault_next(run->cluster, &during, NULL);
+        for (const struct deed *next = first;
+             next && (next = fault_next(run->cluster, &during, next));)
+            if (next->item != first->item)
+                return true;
+    }
+    return false;
+}
+
 void propose_membership_fixes(struct fixes *fixes)
 {
     propose_promoting_learners(fixes);
     propose_rack_awareness(fixes);
-    if (!outage_lacked_quorum_or_never_ended(fixes->run))
-        return;
-    propose_spreading_voters(fixes);
-    propose_more_voters(fixes);
+    bool lacked_quorum = outage_lacked_quorum_or_never_ended(fixes->run);
+    if (lacked_quorum)
+        propose_spreading_voters(fixes);
+    if (lacked_quorum || outage_had_two_faults(fixes->run))
+        propose_more_voters(fixes);
 }

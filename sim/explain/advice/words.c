@@ -83,6 +83,7 @@ const char *necessary_causes_text(const struct advice *advice)
         IF(advice->subject == ADVISED_FAULT_FREE, "%s.", fault_free_run_text(advice)),
         causes_text(advice),
         IF(advice->aggravating.count, "It was made worse by %s.", strs_and(advice->aggravating)),
+        IF(advice->others_miss_together, "The other faults together would also miss the limit."),
         IF(advice->also_enough.count, "%s would %salso miss the limit alone.",
            str_capital(strs_and(advice->also_enough)), IF(advice->also_enough.count > 1, "each ")));
 }
@@ -779,7 +780,7 @@ static const char *why_not_advised_text(const struct advice *advice, const struc
 {
     if (fix->judgement.added != HARM_COUNT)
         return added_harm_text(fix);
-    if (fix->judgement.level == LEVEL_SAME)
+    if (fix->judgement.level == LEVEL_SAME && !advice->trials.goal.limit.is_clients_wait)
         return str("But it does not reliably improve %s.", quantity_name(advice));
     bool has_objection = fix->misses || fix->loss || (fix->works && fix->shortens);
     return has_objection ? objection_text(fix) : "But other runs did not confirm that gain.";

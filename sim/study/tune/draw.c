@@ -27,11 +27,6 @@ static void add_point(struct series *series, const struct candidate *one,
     series_add_row(series, (double[]){timeout_ms(one), at, low, upper_end(estimate)}, 4);
 }
 
-static const char *tail_name(const struct tune *tune)
-{
-    return has_p99(tune) ? "p99" : "longest";
-}
-
 static void add_quantile(struct diagram *diagram, const struct tune *tune, bool p99)
 {
     struct series *series = NULL;

@@ -65,8 +65,7 @@ static const char *p99_sentence(const struct tune *tune)
         return "";
     const char *failover =
         JOIN(" ", tune->scenario->elector ? tune_leader_name(tune) : "", "failover");
-    const char *seen = str("The %s of %s", has_p99(tune) ? "p99" : "longest",
-                           str_counted(chosen->crashes, failover));
+    const char *seen = str("The %s of %s", tail_name(tune), str_counted(chosen->crashes, failover));
     bool changes = now && !chosen->present && now->p99.at.known;
     return str("%s is %s%s.", chosen->p99.bounded ? str("%s p99", str_capital(failover)) : seen,
                str_span_ms(chosen->p99.at.number),
@@ -153,13 +152,15 @@ static void print_table(const struct tune *tune, bool all, struct doc *doc)
     bool html = doc->format == DOC_HTML;
     const char *needless = doc_is_narrow(doc) || html ? "needless" : "needless elections";
     struct grid grid = {
-        .columns = {{"", .hidden = html},
-                    {.title = html ? "timeout (ms)" : "election\ntimeout, ms"},
-                    {html ? "heart\u00adbeat (ms)" : "beat,\nms", .right = true},
-                    {html ? "failover p50 (ms)" : "failover\np50, ms", .right = true},
-                    {html ? "failover p99 (ms)" : "failover\np99, ms", .right = true},
-                    {html ? "split votes (%)" : "split\n%", .right = true},
-                    {str("%s\nper month", needless), .right = html}}};
+        .columns = {
+            {"", .hidden = html},
+            {.title = html ? "timeout (ms)" : "election\ntimeout, ms"},
+            {html ? "heart\u00adbeat (ms)" : "beat,\nms", .right = true},
+            {html ? "failover p50 (ms)" : "failover\np50, ms", .right = true},
+            {str(html ? "failover %s (ms)" : "failover\n%s, ms", has_p99(tune) ? "p99" : "max"),
+             .right = true},
+            {html ? "split votes (%)" : "split\n%", .right = true},
+            {str("%s\nper month", needless), .right = html}}};
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
         const struct raft_options *timers = &one->timers;

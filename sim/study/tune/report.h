@@ -75,6 +75,8 @@ const char *tune_timeout_name(const struct tune *tune);
 const char *tune_leader_name(const struct tune *tune);
 /* Returns false if there were so few crashes that the p99 of the failover is just the longest. */
 bool has_p99(const struct tune *tune);
+/* Returns "p99", or "longest" if there were too few crashes for it. */
+const char *tail_name(const struct tune *tune);
 /* How many of the failovers had a split vote: "14.1"; "-": no leader ever rose that could crash. */
 const char *split_percent(const struct candidate *candidate);
 /* "recommended"; "nearest" if it misses a demand; "now" if it is the current setting. */

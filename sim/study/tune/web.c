@@ -73,8 +73,7 @@ static void add_cards(const struct tune *tune, const struct subject *subject, st
     add_card(tune,
              (struct web_tile){str("Crash of the %s only", leader),
                                .note = str("The %s failover of %s, without the scenario's faults.",
-                                           has_p99(tune) ? "p99" : "longest",
-                                           str_counted(chosen->crashes, "run"))},
+                                           tail_name(tune), str_counted(chosen->crashes, "run"))},
              failover_p99_text, doc);
     add_card(tune,
              (struct web_tile){"Needless elections per month",

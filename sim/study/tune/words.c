@@ -33,6 +33,11 @@ const char *tune_leader_name(const struct tune *tune)
                                                  : "Raft leader";
 }
 
+const char *tail_name(const struct tune *tune)
+{
+    return has_p99(tune) ? "p99" : "longest";
+}
+
 bool has_p99(const struct tune *tune)
 {
     return chosen_of(tune)->crashes >= RESULT_P99_SAMPLES;
@@ -233,9 +238,9 @@ const char *tune_why_not_longer(const struct tune *tune)
         IF(ran_out, "The longest timeout tried was %s%s.", timeout_words(&end[-1].timers),
            IF(is_system_limit(tune->scenario, &end[-1].timers, true), ", the most that %s allows",
               tune->scenario->preset)),
-        IF(can_compare, "At %s%s, failover p99 is %s, or %s times as long.",
-           timeout_words(&one->timers), IF(one->present, " (the current setting)"),
-           str_span_ms(one->p99.at.number),
+        IF(can_compare, "At %s%s, %s is %s, or %s times as long.", timeout_words(&one->timers),
+           IF(one->present, " (the current setting)"),
+           has_p99(tune) ? "failover p99" : "the longest failover", str_span_ms(one->p99.at.number),
            str_number(one->p99.at.number / chosen->p99.at.number, 1)),
         "A longer timeout slows failover, because no election starts until a follower times out.");
 }
