@@ -283,9 +283,12 @@ static const char *other_partitions_text(const struct explain *explain,
     if (!of_failovers)
         return str("Writes to %s stalled for %s.", format_count_of_others(count, "partition"),
                    range);
-    return str("In %s, the leader was lost, stuck or being replaced for %s%s.",
-               format_count_of_others(count, "partition"), range,
-               IF(unfinished, ", and the run ended before every leader was back"));
+    /* The write stalls that follow may be of the same partitions, so give the total. */
+    return str("In %sthe %s, the leader was lost, stuck or being replaced for %s%s.",
+               IF(count < partitions - 1, "%s of ", str_count(count)),
+               partitions > 2 ? format_count_of_others(partitions - 1, "partition")
+                              : "other partition",
+               range, IF(unfinished, ", and the run ended before every leader was back"));
 }
 
 const char *story_summary(const struct explain *explain, const struct told_partition *told)

@@ -34,13 +34,28 @@ static bool is_of_worst_run(const struct objective_answer *answer)
     return answer->runs > 1;
 }
 
+const char *summed_text(const struct expectation *limited)
+{
+    bool is_sum = limited->metric &&
+                  metric_list_contains("partition.unavailable_ms partition.under_replicated_ms "
+                                       "partition.under_min_isr_ms partition.offline_ms",
+                                       limited->metric);
+    return is_sum ? "summed over partitions" : "";
+}
+
+const char *summed_note(const struct expectation *limited)
+{
+    return IF(*summed_text(limited), " (%s)", summed_text(limited));
+}
+
 const char *objective_basis_text(const struct objective_answer *answer)
 {
     const char *statistic = answer->objective->statistic;
-    if (is_of_worst_run(answer))
-        return "in the worst run";
-    return IF(answer->sample_unit && strcmp(statistic, "count") != 0, "%s of %s", statistic,
-              str_counted(answer->samples, answer->sample_unit));
+    const char *runs = is_of_worst_run(answer)
+                           ? "in the worst run"
+                           : IF(answer->sample_unit && strcmp(statistic, "count") != 0, "%s of %s",
+                                statistic, str_counted(answer->samples, answer->sample_unit));
+    return JOIN(", ", runs, answer->value.known ? summed_text(answer->objective) : "");
 }
 
 const char *objective_value_text(const struct objective_answer *answer)
@@ -78,6 +93,7 @@ const char *objective_brief_text(const struct objective_answer *answer)
                 *missed ? str("%s, the worst %s", missed, answer->value_text)
                         : str("%s%s", answer->value_text,
                               IF(is_of_worst_run(answer) && answer->value.known, " at worst")),
+                answer->value.known ? summed_text(answer->objective) : "",
                 lost_writes_text(answer->lost));
 }
 
@@ -91,7 +107,9 @@ const char *describe_objective_value(const struct objective_answer *answer)
 static const char *worst_run_text(const struct objective_answer *answer)
 {
     if (answer->value.known)
-        return str("the worst %s %s", answer->limit->time ? "took" : "had", answer->value_text);
+        return str("the worst %s %s%s",
+                   answer->limit->time && !*summed_text(answer->objective) ? "took" : "had",
+                   answer->value_text, summed_note(answer->objective));
     if (answer->until_repaired)
         return "in the worst, the outage lasted " UNTIL_REPAIRED_TEXT;
     return answer->of_requests ? "in the worst, requests failed" : "the worst never ended";

@@ -15,6 +15,11 @@ const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_result_colour(const struct objective_answer *answer);
 /* Returns the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 const char *objective_name_text(const struct objective_answer *answer);
+/* Returns "summed over partitions" if the metric is such a sum, which can exceed every outage and
+ * even the run. Otherwise returns "". */
+const char *summed_text(const struct expectation *limited);
+/* Returns the same in parentheses, to follow a value, or "". */
+const char *summed_note(const struct expectation *limited);
 /* Returns what the value counted, such as "in the worst run" or "p99 of 400 runs", or "". */
 const char *objective_basis_text(const struct objective_answer *answer);
 /* Returns the value and what it counted, such as "9.19 s (p99 of 400 runs)". */

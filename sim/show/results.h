@@ -149,5 +149,10 @@ void results_add_boxes_json(const struct results *results, cJSON *object);
  * must not be empty. */
 const char *results_wait_name(const struct results *results);
 const char *results_wait_caption(const struct results *results);
+/* Says how much of a share of failed requests is due to the cold start, as in "all in the cold
+ * start". Returns "" if none is. */
+const char *cold_failures_text(struct value cold, struct value all);
+/* Returns "3.9 % of requests failed (1.4 % in the cold start)", or "" if none failed. */
+const char *results_failures_text(const struct results *results);
 
 #endif

@@ -104,8 +104,9 @@ static const char *failure(const struct run *run, const struct objective_answers
             continue;
         *subject = subject_of_check(run, check);
         bool counts_loss = strcmp(check->expectation->metric, harm_at(HARM_data_lost)->metric) == 0;
-        return str("%s%s%s%s; the check expects %s", check->expectation->text,
+        return str("%s%s%s%s%s; the check expects %s", check->expectation->text,
                    check->bound && check->got.known ? " was " : ": ", check->got_text,
+                   summed_note(check->expectation),
                    counts_loss ? lost_writes_note(lost_writes_of_run(run->measures)) : "",
                    check->bound ? check->bound->text : check->expectation->word);
     }

@@ -116,24 +116,32 @@ static void add_other_waits(const struct run *run, struct symptoms *all)
              "a record was still unanswered after");
 }
 
+static void add_failing_period(const struct run *run, struct failing_period period,
+                               struct symptoms *all)
+{
+    if (!period.stretch.count)
+        return;
+    bool produces = run->scenario->clients[period.id.number - 1].kind == CLIENT_PRODUCES;
+    const char *words =
+        str("%s of %s failed", str_counted(period.stretch.count, produces ? "record" : "request"),
+            client_or_partition_text(run->scenario, period.id));
+    add_symptom(all, (struct symptom){.kind = SYMPTOM_FAILURE,
+                                      .from_ns = period.stretch.from_ns,
+                                      .to_ns = period.stretch.to_ns,
+                                      .count = period.stretch.count,
+                                      .words = words,
+                                      .routine = true});
+}
+
 static void add_failures(const struct run *run, struct symptoms *all)
 {
+    const struct service *service = measures_service(run->measures);
+    for (size_t i = 0; i < service->past_failure_count; i++)
+        add_failing_period(run, service->past_failures[i], all);
     for (uint32_t number = 1; number <= run->scenario->client_count; number++)
-        for (struct flow_id id = {number, 0}; id.kind < FLOW_PARTITION; id.kind++) {
-            const struct client_flow *client = client_flow_at(measures_service(run->measures), id);
-            if (!client->failed || !client->first_failed_ns)
-                continue;
-            bool produces = run->scenario->clients[number - 1].kind == CLIENT_PRODUCES;
-            const char *words =
-                str("%s of %s failed", str_counted(client->failed, produces ? "record" : "request"),
-                    client_or_partition_text(run->scenario, id));
-            add_symptom(all, (struct symptom){.kind = SYMPTOM_FAILURE,
-                                              .from_ns = client->first_failed_ns,
-                                              .to_ns = client->failed_ns,
-                                              .count = client->failed,
-                                              .words = words,
-                                              .routine = true});
-        }
+        for (struct flow_id id = {number, 0}; id.kind < FLOW_PARTITION; id.kind++)
+            add_failing_period(
+                run, (struct failing_period){id, client_flow_at(service, id)->failing}, all);
 }
 
 static void add_terms(const struct run *run, struct symptoms *all)

@@ -12,7 +12,7 @@ enum symptom_kind {
     SYMPTOM_WRITES,
     SYMPTOM_CLIENT,
     SYMPTOM_CONSUMER,
-    SYMPTOM_FAILURE, /* from the first failed request of a client to its last */
+    SYMPTOM_FAILURE, /* a period in which a client's requests kept failing */
     SYMPTOM_LOSS,    /* from when the oldest lost record was sent until the last went missing */
     SYMPTOM_TERM,
     SYMPTOM_ELECTION, /* of a partition's leader */

@@ -17,7 +17,7 @@ holds "a second crash is told, with the election of the dead broker" \
 holds "  the text fits 80 columns" fits
 holds "  and leaves out the other partitions' failovers" lacks "being replaced"
 "$program" explain "$folder/kafka.json" --runs 1 --jobs 1 --set acks=1 -v >"$folder/out"
-holds "  which keep their own lengths with -v" says_like "In 3 other partitions, the leader was lost, stuck or being replaced for [7-9][.0-9]* s to [0-9.]* s"
+holds "  which keep their own lengths with -v" says_like "In 3 of the 5 other partitions, the leader was lost, stuck or being replaced for [7-9][.0-9]* s to [0-9.]* s"
 
 explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1 --format json
 holds "  JSON lists apart the partitions that lost one leader but recovered at different times" \

@@ -69,6 +69,26 @@ holds "its page opens with a run that loses data" first_chart_is "A run with the
 tells "and tells the controller's failover from the scenario's" "Crash of the controller only" "faults isolate"
 tells "a rate that every timeout shares is a sentence" "Needless elections per month, with every timeout"
 
+plan down '{"duration": "40s", "cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kraft"}},
+    "topics": [{"name": "pay", "partitions": 3, "replication_factor": 3}], "clients": [{"produce": {"topic": "pay", "every": "500ms"}}],
+    "timeline": [{"at": "10s", "do": "crash", "node": "partition-leader:pay/0", "for": "20s"}]}'
+expect "a sum over partitions misses its objective" 1 \
+    "$program" report "$folder/down.json" --runs 2 --objective 'partition.under_replicated_ms<=1s' --out "$folder/summed"
+read_page summed
+holds "the verdict calls it a sum" says_like "the worst had [0-9.]+ s \(summed over partitions\)"
+tells "  and so does the card" "in the worst run, summed over partitions; missed"
+
+expect "no fetch timeout makes a partition's failover fast enough" 1 \
+    "$program" tune "$folder/down.json" --runs 5 --budget 50ms --objective 'failover_ms<=3s' --out "$folder/session"
+read_page session
+tells "so the page names the timeout that was not tuned" "Only the controllers' timeout was tuned" "broker.session.timeout.ms is 9 s"
+holds "  and does not say how to set one that fails" lacks "How to set it"
+
+expect "a study misses a limit on failed requests without any fault" 1 "$program" report "$folder/crash.json" --runs 2 --matrix duration=30s,31s \
+    --set 'timeline=[]' --set cluster.raft.preset=nomad --set 'clients[0].timeout=200ms' --objective 'client.failed_share<=0.1%' --out "$folder/cold"
+read_page cold
+tells "its verdict and its rows blame the cold start" "of requests failed (all in the cold start)" "failed requests: all in the cold start"
+
 expect "a longer timeout misses an objective" 1 "$program" compare "$folder/crash.json" --set cluster.raft.election_ticks=30 \
     --objective 'failover_ms<=2900ms' --runs 4 --strict --out "$folder/slower"
 read_page slower

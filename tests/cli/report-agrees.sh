@@ -64,6 +64,10 @@ page plot "$raft" --set 'clients=[{"propose": {"every": "100ms"}}]' --set durati
     {"at": "10s", "do": "drop", "kinds": ["append"], "for": "40s"}, {"at": "10s", "do": "crash", "node": "leader"}]'
 holds "nor is a new leader that cannot commit its first entry" \
     awk '$1 < 15 && $2 > 49 { found = 1 } END { exit !found }' <(block raft-seed1 'leader, not effective')
+page plot "$raft" --set 'clients=[{"propose": {"every": "100ms"}, "timeout": "200ms"}]' --set cluster.raft.preset=nomad --set duration=40s \
+    --set 'timeline=[{"at": "30s", "do": "crash", "node": "leader"}]' --objective 'client.failed_share<=0.1%'
+holds "failures at the start and after a late crash are not one span" \
+    grep -qE '"30\.000 s to 3[0-9.]+ s: [0-9]+ requests of the client failed' "$folder/page/raft-seed1.gp"
 
 gist() { python3 -B -c 'import base64, json, re, sys, zlib
 packed = re.search(r"id=.data.[^>]*>([^<]*)", sys.stdin.read())[1]
@@ -83,6 +87,10 @@ holds "the bar of lost records begins with the first write after the fault" \
     grep -qE 'records lost \(t/0, acks=1\); the oldest was sent at 15\.[0-2]' "$folder/page/kafka-seed1.gp"
 page plot "$kafka" --set 'timeline[0].do=pause'
 holds "a picture says why a wait outlasted the failover" grep -q 'still waited for the old leader' <(gist kafka-seed1)
+page plot "$kafka" --objective 'client.wait_ms<=10s' --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "25s"},
+    {"at": "55s", "do": "crash", "node": "controller", "for": "5s"}]'
+gist kafka-seed1 >"$folder/out"
+holds "a picture's summary names the fault behind the verdict, and no harmless election" eval 'says "the disk stall on" && lacks "controller was lost"'
 "$program" explain "$kafka" -v --runs 1 --set 'timeline=[{"at": "15s", "do": "crash", "node": ["n4", "n5"], "for": "35s"},
     {"at": "22s", "do": "crash", "node": "n1"}]' >"$folder/out"
 holds "a broker's crash does not move the loss of the quorum" says_like 'From 15.000 s to [0-9.]+ s, only n6 could respond'

@@ -36,9 +36,10 @@ holds "  and shows those times once" test "$(charts | grep -cE 'verdict|distribu
 holds "  but saves the other charts" test -s "$folder/page/objectives.svg" -a -s "$folder/page/histogram.svg"
 holds "  and dashes the curve that lies on top" grep -q 'with lines .* dt (' "$folder/page/distribution.gp"
 page report "$folder/raft.json" --runs 3 --objective 'failover_ms<=9s' --objective 'client.wait_ms<=100ms'
-holds "a missed objective opens the report" opens_with verdict 'client.wait_ms per run' '100ms: missed'
+holds "a missed objective opens the report" opens_with verdict 'client.wait per run (' '100ms: missed'
 page report "$folder/raft.json" --runs 3 --set 'expect={"terms.begun": "<= 1"}'
 holds "a failed check with one value is a sentence" states_one_value 'terms.begun was 2' 'terms.begun per run' 'limit <= 1' 'p50 2'
+holds "  and has the first card" grep -qzP '(?s)class="tiles".{1,80}Check.{1,80}terms.begun.{1,80}3 of 3 runs' "$folder/page/index.html"
 page report "$folder/raft.json" --runs 3 --set 'sweep.expect={"failover.total_ms.count": "<= 1"}'
 holds "a limit on a count is not drawn among times" states_one_value 'failover.total_ms.count' boxxyerror 'limit <= 1'
 page report "$folder/raft.json" --runs 2 --set cluster.nodes=2 --set 'expect={"failover.total_ms": "<= 1s"}'
@@ -51,7 +52,7 @@ page report "$folder/kafka.json" --runs 2 --set cluster.raft.preset=chronik --se
 holds "churn of partitions is not drawn as Raft's" states_one_value 'partition.elections was' 'partition.elections per run'
 page report "$folder/kafka.json" --runs 2 --set 'clients[0].produce.acks=all' --set duration=60s --set 'topics[0].unclean_leader_election=true' \
     --set cluster.raft.pre_vote=false --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:orders/0", "for": "35s"}]'
-holds "nor is a partition's outage" states_one_value 'partition.longest_outage_ms was' 'partition.longest_outage_ms per run'
+holds "nor is a partition's outage" states_one_value 'partition.longest_outage_ms was' 'partition.longest_outage per run (s)'
 holds "  and the head names the risky settings" grep -q 'no pre-vote; unclean elections for' "$folder/page/index.html"
 
 "$program" baseline save "$folder/raft.json" --runs 30 >"$folder/out"
@@ -66,9 +67,18 @@ echo 'election-timeout: 1000' >"$folder/old.yaml"
 echo 'election-timeout: 3000' >"$folder/new.yaml"
 page compare --preset etcd-3.6 --nodes 3 --settings "$folder/old.yaml" --settings "$folder/new.yaml" --only crash --runs 8
 holds "a fault that got slower is drawn first" opens_with change 'Leader crashes'
-holds "  and its wait is not drawn as passed" grep -qF '"the change fails"' "$folder/page/waits.dat"
+holds "  and its wait, which decided, is drawn as failed" grep -qF '"B fails on this wait"' "$folder/page/waits.dat"
+holds "  and has the first card" grep -qzP '(?s)class="tiles".{1,80}Client wait' "$folder/page/index.html"
+holds "  and the head says which file is A" grep -qE '<dd>.*A is .*old.yaml, and B is .*new.yaml' "$folder/page/index.html"
+holds "  and the page gives the fault's reason, and says what PASS means" \
+    grep -qzP '(?s)Why the change does not pass.*leader crashes:.*client wait.*judge one cluster' "$folder/page/index.html"
 holds "  and its bar gives the old wait" grep -qzP '(?s)\(A had .*thin bar: A' "$folder/page/waits.dat"
 holds "  and the cards are that fault's" grep -qF 'B is worse under 1 fault. The cards are for &quot;leader crashes' "$folder/page/index.html"
+echo 'storage "raft" { performance_multiplier = 1 }' >"$folder/old.hcl"
+sed 's/1/8/' "$folder/old.hcl" >"$folder/new.hcl"
+page compare --preset vault --nodes 3 --settings "$folder/old.hcl" --settings "$folder/new.hcl" --only power --runs 8
+holds "a wait that did not decide is drawn neither as failed nor as passed" \
+    eval 'judged FAIL "failover" && grep -qF \"B\" "$folder/page/waits.dat" && ! grep -qE "passes|fails" "$folder/page/waits.dat"'
 page test --preset kraft --quick --only crash,power --objective 'client.wait_ms<=5s'
 holds "the verdict names the fault that misses the objective by most" judged FAIL "Broker loses power"
 holds "  and does not list the lesser miss again" lacks "FAIL broker crashes:"

@@ -46,7 +46,7 @@ plan s '{"duration": "14s", "network": {"latency": {"lognormal": ["1ms", 0.5]}},
     "cluster": {"nodes": ["b1", "b2", "b3", "b4", "b5", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
     "topics": [{"name": "t", "partitions": 40}], "timeline": [{"at": "10s", "do": "stop", "node": "b1"}]}'
 run_explain -v
-tells "a partition that moved without downtime is not also leaderless" "It had no working leader for 1.11 ms" "In 7 other partitions, the leader was lost, stuck or being replaced for"
+tells "a partition that moved without downtime is not also leaderless" "It had no working leader for 1.11 ms" "In 7 of the 39 other partitions, the leader was lost, stuck or being replaced for"
 
 echo 'heartbeat-interval: 50' >"$folder/other.yaml"
 expect "another system's settings are refused" 2 "$program" new --preset kraft --settings "$folder/other.yaml"

@@ -76,7 +76,8 @@ void service_reset_statistics(void *state, const struct cluster_state *cluster)
     memset(service->later, 0, sizeof service->later);
     memset(service->calm_ns, 0, sizeof service->calm_ns);
     memset(service->any, 0, sizeof service->any);
-    service->wait_count = service->trouble_count = service->committed = 0;
+    service->wait_count = service->trouble_count = service->past_failure_count =
+        service->committed = 0;
     service->slowest = service->slowest_wait = service->pending = (struct longest_wait){0};
     service->backlog = service->backlog_of_all = service->consumer_backlog = (struct backlog){0};
     packed_clear(&service->owners);
@@ -101,6 +102,7 @@ void service_close(void *state)
     free(service->partitions);
     free(service->waits);
     free(service->troubles);
+    free(service->past_failures);
     free(service->longest);
     packed_close(&service->owners);
 }
@@ -371,10 +373,18 @@ static void on_client_reply(struct service *service, struct flow_id id, uint32_t
     on_client_success(service, id, success);
 }
 
-static void extend_period_of_failures(struct client_flow *client, uint64_t sent_ns)
+static void extend_period_of_failures(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
-    if (client->succeeded - client->succeeded_at_failure >= FAILING_ONE_IN)
+    struct client_flow *client = mutable_client_flow(service, id);
+    if (client->failing.count &&
+        client->succeeded - client->succeeded_at_failure >= FAILING_ONE_IN) {
+        service->past_failures =
+            make_room(service->past_failures, &service->past_failure_room,
+                      service->past_failure_count + 1, sizeof *service->past_failures);
+        service->past_failures[service->past_failure_count++] =
+            (struct failing_period){id, client->failing};
         client->failing = (struct stretch){0};
+    }
     client->succeeded_at_failure = client->succeeded;
     extend_period_to(&client->failing, sent_ns);
     client->failing.to_ns = client->failed_ns;
@@ -390,10 +400,8 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
     client->failed += counts;
     client->cold_failed += counts && sent_ns < client->cold_until_ns;
     client->failed_ns = service->cluster->now_ns;
-    if (!client->first_failed_ns)
-        client->first_failed_ns = client->failed_ns;
     if (counts)
-        extend_period_of_failures(client, sent_ns);
+        extend_period_of_failures(service, id, sent_ns);
     client->idle = (struct interval){0};
 }
 

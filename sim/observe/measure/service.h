@@ -150,14 +150,13 @@ struct client_flow {
     enum ack_risk risk; /* the worst risk among a producer's records or a consumer's commits */
     struct flow flow;
     uint64_t asked_ns, failed_ns; /* times of the last request and the last failure */
-    uint64_t first_failed_ns;     /* 0 until a request fails */
     /* The latest period of failures, and the one with the most. Each lasts from when its first
      * failed request was sent until its last failure. */
     struct stretch failing, most_failing;
     uint64_t succeeded_at_failure; /* `succeeded` at the latest failure */
     uint64_t succeeded, failed;
-    uint64_t added;    /* the calls that only waiting for a healthy cluster added to the run */
-    uint64_t repaired; /* of `failed`, those that did succeed, but needed a repair */
+    uint64_t added;        /* the calls that only waiting for a healthy cluster added to the run */
+    uint64_t repaired;     /* of `failed`, those that did succeed, but needed a repair */
     struct interval first; /* the wait for the first success */
     /* If that wait belongs to the cold start, its end. Otherwise 0. Requests that were sent earlier
      * and fail count in `cold_failed` as well as in `failed`, and in no burst. */
@@ -228,6 +227,12 @@ struct service {
     bool any[FLOW_KINDS];             /* whether any request of that kind was sent */
     struct troubled_period *troubles; /* without requests to a faulty node */
     size_t trouble_count, trouble_room;
+    /* The periods of failures that are over. A client's latest is its `failing`. */
+    struct failing_period {
+        struct flow_id id;
+        struct stretch stretch;
+    } * past_failures;
+    size_t past_failure_count, past_failure_room;
     struct backlog backlog, consumer_backlog;
     struct backlog backlog_of_all; /* of Raft's clients, with their requests to a faulty node */
     /* `owners` and `committed` are used if the scenario simulates no replies to commands. A command

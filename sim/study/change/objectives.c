@@ -28,10 +28,11 @@ static const char *describe_flipped_objective(const struct objective_answers *be
                 continue;
             *subject = subject_of_objective(NULL, now);
             const struct objective_answer *missed = state == OBJECTIVE_MISSED ? now : old;
-            return str("the objective %s is now %s%s (%s instead of %s%s)",
+            return str("the objective %s is now %s%s (%s instead of %s%s%s)",
                        objective_name_text(now), objective_state_name(state),
                        now == missed ? objective_notes_text(now) : "", now->value_text,
-                       old->value_text, IF(missed->runs > 1, " in the worst run"));
+                       old->value_text, IF(missed->runs > 1, " in the worst run"),
+                       IF(*summed_text(now->objective), ", %s", summed_text(now->objective)));
         }
     return "";
 }

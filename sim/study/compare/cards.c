@@ -3,7 +3,9 @@
 #include <string.h>
 
 #include "sim/show/objectives.h"
+#include "sim/show/run_judgement.h"
 #include "sim/study/compare/limit_charts.h"
+#include "sim/study/sweep/page.h"
 
 struct card_side card_side_of_sweep(const struct sweep *sweep)
 {
@@ -39,10 +41,31 @@ static struct web_number wait_on_card(const struct results *results)
     return (struct web_number){result_time_text(results->waits.p50), results_wait_caption(results)};
 }
 
-/* Returns a card without a title unless the subject is an objective or a counted harm. */
+/* A check in `expect` fails run by run, and one in sweep.expect has a value for all runs. */
+static struct web_tile check_card(const struct sweep *sweep, const struct expectation *check)
+{
+    const struct sweep_grounds grounds = sweep_grounds(sweep);
+    struct web_tile card = {"Check", .subtitle = check_with_limits_text(check)};
+    if (grounds.group)
+        card.numbers[0] = (struct web_number){
+            str("%s of %s", str_count(grounds.group->runs), str_counted(sweep->runs, "run")),
+            "failed this check"};
+    else if (grounds.check)
+        card.numbers[0] = (struct web_number){
+            grounds.check->got_text,
+            JOIN(", ", str("in %s", str_counted(sweep->runs, "run")), summed_text(check))};
+    else
+        card.title = NULL;
+    return card;
+}
+
+/* Returns a card without a title unless the subject is an objective, a counted harm, or a check of
+ * a single scenario. */
 static struct web_tile subject_card(const struct subject *subject, const struct card_side *sides,
                                     uint32_t count)
 {
+    if (subject->kind == SUBJECT_CHECK && count == 1 && sides[0].sweep)
+        return check_card(sides[0].sweep, subject->check);
     struct web_tile card = {0};
     for (uint32_t side = 0; side < count; side++) {
         const struct objective_answer *answer = answer_of_subject(sides[side].objectives, subject);
@@ -86,6 +109,18 @@ static bool have_same_figures(const struct web_tile *one, const struct web_tile 
     return true;
 }
 
+/* Returns the card of the metric whose change decided a comparison, or NULL if it has none. */
+static struct web_tile *card_of_changed_metric(const struct subject *subject,
+                                               struct web_tile cards[RESULT_KINDS],
+                                               struct web_tile *wait)
+{
+    if (subject->kind != SUBJECT_METRIC)
+        return NULL;
+    if (metric_list_contains("failover.total_ms partition.total_ms", subject->measure))
+        return &cards[RESULT_FAILOVER];
+    return strcmp(subject->measure, RESULTS_WAIT) == 0 ? wait : NULL;
+}
+
 void add_result_cards(const struct subject *subject, const struct card_side *sides, uint32_t count,
                       struct doc *doc)
 {
@@ -113,6 +148,12 @@ void add_result_cards(const struct subject *subject, const struct card_side *sid
     if (!first.title && missed) {
         const struct subject other = subject_of_objective(NULL, missed);
         first = subject_card(&other, sides, count);
+    }
+    struct web_tile *changed = card_of_changed_metric(subject, cards, &wait);
+    if (changed) {
+        changed->decided = true;
+        add_card(*changed, count, doc);
+        changed->title = NULL;
     }
     add_card(first, count, doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)

@@ -52,6 +52,12 @@ enum drawn draw_and_close_diagram(struct diagram *diagram, const char *folder, c
     return drawn;
 }
 
+const char *metric_axis_name(const char *metric)
+{
+    return ends_with(metric, "_ms") ? str("%.*s", (int)(strlen(metric) - strlen("_ms")), metric)
+                                    : metric;
+}
+
 struct axis objective_axis(const struct objective_answer *answer)
 {
     const struct expectation *objective = answer->objective;
@@ -59,8 +65,13 @@ struct axis objective_axis(const struct objective_answer *answer)
     const char *statistic = NULL;
     bool counts = expectation_resolve(objective, &ref, &statistic) && !statistic &&
                   ref.metric->unit == UNIT_COUNT;
+    const char *name = starts_with(objective->text, objective->metric)
+                           ? str("%s%s", metric_axis_name(objective->metric),
+                                 objective->text + strlen(objective->metric))
+                           : objective->text;
     return (struct axis){.label =
-                             JOIN(" ", objective->text, IF(answer->runs > 1, "in the worst run")),
+                             JOIN(", ", JOIN(" ", name, IF(answer->runs > 1, "in the worst run")),
+                                  summed_text(objective)),
                          .time = answer->limit->time,
                          .share = answer->limit->share,
                          .whole = counts,

@@ -57,7 +57,8 @@ static void add_distribution_charts(const struct comparison *c, const char *fold
                         metric, compared_amount(c, median.number)));
         return;
     }
-    struct strs caption = STRS("All samples of this metric.");
+    struct strs caption = STRS(
+        str("Each curve shows which share of the samples of %s is at most a given value.", metric));
     for (int side = 0; side < 2; side++)
         if (c->samples[side].count == c->unended[side])
             strs_add(&caption,

@@ -153,22 +153,24 @@ static bool has_objective_on_waits(const struct standard *standard)
     return false;
 }
 
-/* Returns a bar with the colour of the row's verdict or, in a comparison, of the change. */
+/* Returns a bar with the colour of the row's verdict. In a comparison, a bar stands out only if the
+ * wait is why the change fails. */
 static struct bar coloured_bar(const struct canvas *canvas, const struct standard_row *row)
 {
     static const struct bar of_light[] = {[LIGHT_GREEN] = {.colour = GREEN, "PASS"},
                                           [LIGHT_AMBER] = {.colour = ORANGE, "WARN"},
                                           [LIGHT_RED] = {.colour = VERMILION, "FAIL"}};
     const struct compared_fault *fault = compared_fault_of(canvas, row);
-    if (fault ? fault->result.gate == VERDICT_UNDECIDED : row->verdict == STANDARD_UNDECIDED)
+    if (fault) {
+        const char *measure = fault_result_subject(fault).measure;
+        bool has_decided = fault->result.gate == VERDICT_EXPECTATION && measure &&
+                           strcmp(measure, RESULTS_WAIT) == 0;
+        return has_decided ? (struct bar){.colour = VERMILION, "B fails on this wait"}
+                           : (struct bar){.colour = SKY, "B"};
+    }
+    if (row->verdict == STANDARD_UNDECIDED)
         return (struct bar){.colour = PURPLE, "undecided"};
-    if (!fault)
-        return of_light[canvas->standard->table.rows[row - canvas->standard->rows].light];
-    if (fault->result.gate != VERDICT_PASS)
-        return (struct bar){.colour = VERMILION, "the change fails"};
-    return traffic_light_of_fault(fault) == LIGHT_GREEN
-               ? (struct bar){.colour = GREEN, "the change passes"}
-               : (struct bar){.colour = ORANGE, "warning"};
+    return of_light[canvas->standard->table.rows[row - canvas->standard->rows].light];
 }
 
 static enum drawn draw_wait_chart(const struct canvas *canvas)

@@ -67,6 +67,8 @@ bool loses_sight_of_topic(const struct fault_comparison *all);
 const char *fault_result_label(const struct compared_fault *fault);
 /* Returns the reason for one fault's result. */
 const char *describe_fault_result(const struct compared_fault *fault);
+/* Returns the subject of describe_fault_result. `fault` may be NULL. */
+struct subject fault_result_subject(const struct compared_fault *fault);
 /* Returns the fault that the judgement is about, or NULL. */
 const struct compared_fault *deciding_fault(const struct fault_comparison *all);
 struct judgement fault_comparison_judgement(const struct fault_comparison *all);

@@ -159,8 +159,7 @@ static const char *describe_failing_fault(const struct compared_fault *fault)
                : str("%s: %s", fault->b->fault.title, describe_fault_result(fault));
 }
 
-/* Returns the subject of describe_fault_result. */
-static struct subject fault_result_subject(const struct compared_fault *fault)
+struct subject fault_result_subject(const struct compared_fault *fault)
 {
     if (!fault)
         return (struct subject){0};
@@ -221,14 +220,20 @@ static struct strs list_cluster_differences(const struct fault_comparison *all)
     return list;
 }
 
-/* Prints the files of A and B, and the changes that are not simulated. */
+static const char *describe_files(const struct fault_comparison *all)
+{
+    const char *a = all->clusters[0]->file, *b = all->clusters[1]->file;
+    return a ? str_escaped(str("A is %s, and B is %s.", a, b)) : "";
+}
+
+/* Prints the files of A and B, unless a page's head has them, and the changes that are not
+ * simulated. */
 static void print_changes(const struct fault_comparison *all, struct doc *doc)
 {
     const struct strs changes = list_cluster_differences(all);
-    const char *a = all->clusters[0]->file, *b = all->clusters[1]->file;
-    if (a)
+    if (all->clusters[0]->file)
         DOC_SAY(doc,
-                SENTENCES(str_escaped(str("A is %s, and B is %s.", a, b)),
+                SENTENCES(doc->format == DOC_HTML ? "" : describe_files(all),
                           IF(!changes.count && !passes_unchanged(all),
                              "No setting that raftsim simulates has changed.")),
                 .gap = true);
@@ -273,6 +278,8 @@ void fault_comparison_print_table(const struct fault_comparison *all, struct doc
             *own = (struct grid_cell){JOIN(": ", own->words, change),
                                       .paint = fault->result.rating == RATING_WORSE ? paint
                                                                                     : PAINT_NONE};
+        if (is_page && fault->result.gate != VERDICT_PASS && own[1].paint == PAINT_GOOD)
+            own[1].paint = PAINT_NONE; /* green would seem to approve the change */
         *fault_table_add_row(&grid, all->a, fault->a) =
             is_page ? (struct grid_cell){.words = str("↳ %s, under A", fault->a->fault.title)}
                     : (struct grid_cell){str("%s %s", doc->format == DOC_TEXT ? " " : "↳",
@@ -320,7 +327,8 @@ void fault_comparison_print_head(const struct fault_comparison *all, struct doc 
 {
     bool has_failed_fault = all->leading && all->gate != VERDICT_PASS;
     const struct head head = {.judgement = fault_comparison_judgement(all),
-                              .ran = describe_tested_cluster(all->b),
+                              .ran = JOIN(". ", describe_tested_cluster(all->b),
+                                          doc->format == DOC_HTML ? describe_files(all) : ""),
                               .changes = list_cluster_differences(all),
                               .changes_title = "Changed from A to B",
                               .command =

@@ -100,6 +100,24 @@ static void add_deciding_fault(const struct fault_comparison *all, struct doc *d
                      2, doc);
 }
 
+/* The table's figures may not show why the change fails, and its verdicts are not about it. */
+static void introduce_compared_table(const struct fault_comparison *all, struct doc *doc)
+{
+    struct strs items = {0};
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        if (all->complete && is_tested(fault->b) && fault->result.gate != VERDICT_PASS)
+            strs_add(&items,
+                     str("<li><strong>%s:</strong> %s</li>\n", str_html(fault->b->fault.title),
+                         str_html(describe_fault_result(fault))));
+    if (items.count)
+        doc_print(doc, "<p>Why the change does not pass:</p>\n<ul>\n%s</ul>\n",
+                  strs_join(items, ""));
+    DOC_SAY(doc,
+            "In the table, PASS, WARN and FAIL do not compare B with A. They judge one cluster "
+            "alone, by limits that can grow with its own timeouts. A slower B can therefore "
+            "pass where A has a warning.");
+}
+
 /* Adds the head, the table, the charts and the findings. A pass is only as good as its caveats, so
  * its findings follow the head. A failure opens with the chart of what failed. */
 static enum drawn add_results(const struct faults_page *page, const char *folder, struct doc *doc,
@@ -119,6 +137,8 @@ static enum drawn add_results(const struct faults_page *page, const char *folder
         add_findings(page, doc);
     else
         drawn = draw_fault_charts(page->standard, comparison, folder, doc, error);
+    if (comparison && !passes)
+        introduce_compared_table(comparison, doc);
     doc_print(doc, "<div class=\"results\">\n");
     if (comparison)
         fault_comparison_print_table(comparison, doc);

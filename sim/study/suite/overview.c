@@ -245,7 +245,10 @@ static bool write_page(struct overview *overview, const char *folder, struct err
         suite_objectives_table(suite, &doc);
     }
     add_failure_details(overview, &doc);
-    const struct web_page page = {str("%s/index.html", folder), "test", "Regression run",
+    const struct web_page page = {str("%s/index.html", folder), "test",
+                                  suite->count == 1
+                                      ? suite_plain_name(&suite->cases[0])
+                                      : str("Test of %s", str_counted(suite->count, "scenario")),
                                   "raftsim " RAFTSIM_VERSION};
     return web_write(&page, &doc, error) && drawn &&
            web_write_table(folder, &overview->table, overview_to_json(overview), error);

@@ -16,8 +16,8 @@ const char *sweep_check_reason(const struct expectation_result *finding)
     if (finding->runs_needed)
         return str("the check %s %s needs %s", name, wanted,
                    str_counted(finding->runs_needed, "run"));
-    return str("%s%s%s; the check expects %s", name, finding->got.known ? " was " : ": ",
-               finding->got_text, wanted);
+    return str("%s%s%s%s; the check expects %s", name, finding->got.known ? " was " : ": ",
+               finding->got_text, summed_note(finding->expectation), wanted);
 }
 
 const char *sweep_failure_words(uint32_t verdict)

@@ -61,7 +61,8 @@ static const char *opening(const struct tune *tune)
         return str("%s%s", IF(tune->placeholders, "on assumed delays, "),
                    chosen->present ? "keep" : "change to");
     bool is_open = chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_UNDECIDED;
-    return str("no timeout %s all requirements. The nearest is",
+    return str("no %s %s all requirements. The nearest is",
+               tune->scenario->elector ? tune_timeout_name(tune) : "timeout",
                is_open ? "is known to meet" : "meets");
 }
 
@@ -81,6 +82,29 @@ static const char *drawback(const struct tune *tune)
                    chosen->ends & 1U << harm ? "No run with it had" : "This does not fix",
                    harm_title_with_split(harm, tune->lost_writes));
     return IF(is_partly_checked(chosen), "The budget ran out before all seeds were checked.");
+}
+
+/* Names the timeout that tune leaves alone, if a missed objective includes partitions' failovers.
+ */
+static const char *untuned_timeout(const struct tune *tune)
+{
+    const struct scenario *scenario = tune->scenario;
+    const struct objective_answers *answers = &chosen_of(tune)->objectives;
+    bool includes_partitions = false;
+    for (uint32_t i = 0; scenario->layout.partition_count && i < answers->count; i++)
+        includes_partitions |=
+            answers->items[i].state == OBJECTIVE_MISSED && answers->items[i].limit->time &&
+            metric_list_contains("failover_ms convergence_ms partition* client.* produce.* "
+                                 "consume.* request.* fault.*",
+                                 answers->items[i].objective->metric);
+    if (!includes_partitions || !scenario->elector_options.timeout_ns)
+        return "";
+    return str("Only the %s timeout was tuned. A partition's failover also depends on the broker "
+               "session timeout (%s is %s).",
+               scenario->elector->controller ? "controllers'" : "Raft",
+               scenario->elector == &elector_kraft ? "broker.session.timeout.ms"
+                                                   : "elector.timeout",
+               str_duration(scenario->elector_options.timeout_ns));
 }
 
 /* Returns the subject of broken_runs, or else of the drawback. */
@@ -109,10 +133,10 @@ struct judgement tune_judgement(const struct tune *tune)
 {
     int status = verdict_status(tune_verdict(tune));
     const char *elector = default_elector_warning(tune->scenario);
-    return judgement_about(tune_subject(tune),
-                           tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
-                           tune->broken ? broken_runs(tune)
-                                        : SENTENCES(opening(tune), chosen_timers(tune),
-                                                    drawback(tune), tune_disk_warning(tune),
-                                                    IF(*elector, "%s.", str_capital(elector))));
+    return judgement_about(
+        tune_subject(tune), tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
+        tune->broken
+            ? broken_runs(tune)
+            : SENTENCES(opening(tune), chosen_timers(tune), drawback(tune), untuned_timeout(tune),
+                        tune_disk_warning(tune), IF(*elector, "%s.", str_capital(elector))));
 }

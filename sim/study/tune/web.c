@@ -204,9 +204,10 @@ static bool add_recommendation(const struct tune_report *report, const char *fol
     tune_warnings(tune, doc);
     bool drawn = add_charts(tune, folder, prefix, doc, error);
     tune_objectives(tune, doc);
-    if (!chosen_of(tune)->present)
+    if (!chosen_of(tune)->present && tune_judgement(tune).word != JUDGED_FAIL) {
         DOC_SECTION(doc, "How to set it", .anchor = "options");
-    tune_options(tune, true, doc);
+        tune_options(tune, true, doc);
+    }
     DOC_SECTION(doc, "The settings that were tried", .anchor = "settings");
     tune_table(tune, true, doc);
     DOC_SECTION(doc, "Why not shorter or longer", .anchor = "why");

@@ -298,12 +298,21 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
                                   KEY("told", lines_to_json(violation_lines(source->explain))))));
 }
 
-/* The picture shows the election, but not why a producer's wait outlasted it. */
+/* A story about a partition or a client is told as briefly as `explain` does by default, without
+ * unrelated elections. The picture does not show why a producer's wait outlasted an election. */
 static const char *gist_text(const struct explain *explain)
 {
-    const struct told_partition told = story_of(explain).partition;
-    return SENTENCES(summary_text(explain),
-                     told.found ? partition_old_leader_text(explain, &told) : "");
+    static const struct explain_options by_default;
+    const struct story story = story_of(explain);
+    struct explain teller = *explain;
+    if (story.kind == STORY_OF_PARTITION || story.kind == STORY_OF_CLIENT)
+        teller.options = &by_default;
+    const char *summary = summary_text(&teller);
+    const char *faults =
+        story.kind == STORY_OF_PARTITION ? partition_faults_text(explain, &story.partition) : "";
+    return SENTENCES(summary, faults,
+                     story.partition.found ? partition_old_leader_text(explain, &story.partition)
+                                           : "");
 }
 
 /* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay

@@ -128,12 +128,13 @@ static struct chart_words describe_curve(const struct charted *subject,
                                          const struct axis *x)
 {
     const char *name = subject->limits ? subject->limits->metric : metric->name;
-    const char *sentence =
-        str("In every %s, %s was %s%s.",
-            metric->kind == METRIC_RUN       ? "run"
-            : metric->kind == METRIC_REQUEST ? "request"
-                                             : "case",
-            name, sample_range_text(samples, x), IF(has_unended, ", or more if it had not ended"));
+    const char *sentence = str("In every %s, %s was %s%s%s.",
+                               metric->kind == METRIC_RUN       ? "run"
+                               : metric->kind == METRIC_REQUEST ? "request"
+                                                                : "case",
+                               name, sample_range_text(samples, x),
+                               subject->limits ? summed_note(subject->limits) : "",
+                               IF(has_unended, ", or more if it had not ended"));
     return (struct chart_words){
         SENTENCES(str("%s: %.*s.", metric->name, (int)strcspn(metric->help, ".;"), metric->help),
                   IF(has_unended, "A time that never ended is a lower bound.")),
@@ -159,12 +160,14 @@ static struct chart_words add_curve(const struct study *study, const struct char
                      ? chart_raft_suffix(study)
                      : "");
         text_add(&diagram->note, "%s", IF(unended, ", %s unfinished", str_count(unended)));
-        diagram->x = (struct axis){
-            .label = str("%s%s", metric->name, IF(metric->kind == METRIC_RUN, " per run")),
-            .time = metric->unit == UNIT_MS,
-            .whole = metric->unit == UNIT_COUNT,
-            .share = subject->limits && subject->limits->bounds[0].share,
-            .to = samples.items[samples.count - 1]};
+        diagram->x =
+            (struct axis){.label = str("%s%s%s", metric_axis_name(metric->name),
+                                       IF(metric->kind == METRIC_RUN, " per run"),
+                                       subject->limits ? summed_note(subject->limits) : ""),
+                          .time = metric->unit == UNIT_MS,
+                          .whole = metric->unit == UNIT_COUNT,
+                          .share = subject->limits && subject->limits->bounds[0].share,
+                          .to = samples.items[samples.count - 1]};
         diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
         bool lower = metric->worse == WORSE_LOWER;
         if (!subject->value_text || !chart_mark_percentile(diagram, statistic, subject->value,
