@@ -77,6 +77,7 @@ holds "  and the cards are that fault's" grep -qF 'B is worse under 1 fault. The
 echo 'storage "raft" { performance_multiplier = 1 }' >"$folder/old.hcl"
 sed 's/1/8/' "$folder/old.hcl" >"$folder/new.hcl"
 page compare --preset vault --nodes 3 --settings "$folder/old.hcl" --settings "$folder/new.hcl" --only power --runs 8
+holds "a slower failover has the first card" grep -qzP '(?s)class="tiles".{1,80}Failover' "$folder/page/index.html"
 holds "a wait that did not decide is drawn neither as failed nor as passed" \
     eval 'judged FAIL "failover" && grep -qF \"B\" "$folder/page/waits.dat" && ! grep -qE "passes|fails" "$folder/page/waits.dat"'
 page test --preset kraft --quick --only crash,power --objective 'client.wait_ms<=5s'

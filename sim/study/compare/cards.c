@@ -116,7 +116,8 @@ static struct web_tile *card_of_changed_metric(const struct subject *subject,
 {
     if (subject->kind != SUBJECT_METRIC)
         return NULL;
-    if (metric_list_contains("failover.total_ms partition.total_ms", subject->measure))
+    if (metric_list_contains("failover* partition*", subject->measure) &&
+        ends_with(subject->measure, ".total_ms"))
         return &cards[RESULT_FAILOVER];
     return strcmp(subject->measure, RESULTS_WAIT) == 0 ? wait : NULL;
 }
