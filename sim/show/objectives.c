@@ -34,13 +34,17 @@ static bool is_of_worst_run(const struct objective_answer *answer)
     return answer->runs > 1;
 }
 
+bool is_sum_over_partitions(const char *metric)
+{
+    return metric_list_contains(
+        "partition.unavailable_ms partition.leaderless partition.offline_ms "
+        "partition.under_replicated_ms partition.under_min_isr_ms",
+        metric);
+}
+
 const char *summed_text(const struct expectation *limited)
 {
-    bool is_sum = limited->metric &&
-                  metric_list_contains("partition.unavailable_ms partition.under_replicated_ms "
-                                       "partition.under_min_isr_ms partition.offline_ms",
-                                       limited->metric);
-    return is_sum ? "summed over partitions" : "";
+    return IF(limited->metric && is_sum_over_partitions(limited->metric), "summed over partitions");
 }
 
 const char *summed_note(const struct expectation *limited)

@@ -18,6 +18,8 @@ const char *objective_name_text(const struct objective_answer *answer);
 /* Returns "summed over partitions" if the metric is such a sum, which can exceed every outage and
  * even the run. Otherwise returns "". */
 const char *summed_text(const struct expectation *limited);
+/* Returns true if the metric grows with the number of partitions. */
+bool is_sum_over_partitions(const char *metric);
 /* Returns the same in parentheses, to follow a value, or "". */
 const char *summed_note(const struct expectation *limited);
 /* Returns what the value counted, such as "in the worst run" or "p99 of 400 runs", or "". */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/observe/measure/service.h"
+#include "sim/show/objectives.h"
 #include "sim/show/tally.h"
 #include "sim/study/sides/clients.h"
 
@@ -91,14 +92,6 @@ static bool all_have_topics(const struct runs *runs)
         if (runs->sides[side].plan && runs->sides[side].plan->layout.partition_count == 0)
             return false;
     return true;
-}
-
-static bool is_sum_over_partitions(const char *metric)
-{
-    return metric_list_contains(
-        "partition.unavailable_ms partition.leaderless partition.under_replicated_ms "
-        "partition.under_min_isr_ms",
-        metric);
 }
 
 bool sums_are_comparable(const char *metric, const struct scenario *before,
