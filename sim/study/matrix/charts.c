@@ -9,7 +9,7 @@
 #include "sim/study/matrix/matrix.h"
 
 enum { LINES_MAX = COLOURS - 1, NAME_COLUMNS = 38, NO_AXIS = AXES_MAX };
-#define HARM_KEY "a run has a harm or fails"
+#define HARM_KEY "has a warning or fails"
 
 struct canvas {
     const struct matrix *matrix;
