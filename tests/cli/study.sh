@@ -29,7 +29,7 @@ holds "  the first chart shows the result that decides" test "$(grep -o 'crash[a
 holds "  the chart names its bands" grep -q "bands are 95 % confidence" "$folder/timeout/crash.svg"
 holds "  the axis has the unit of the setting" grep -q "election-timeout (s)" "$folder/timeout/crash.svg"
 for ending in svg png pdf; do
-    holds "  the chart is there as $ending" grep -q "href=.\./crash.$ending" "$folder/timeout/index.html"
+    holds "  the first chart is there as $ending" grep -q "href=.\./crash-client_wait.$ending" "$folder/timeout/index.html"
 done
 holds "  and the PDF is one" test "$(head -c 4 "$folder/timeout/crash.pdf")" = %PDF
 

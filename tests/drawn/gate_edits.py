@@ -29,7 +29,7 @@ def doubled_timeout(scenario: Json) -> Json:
 
 
 def in_microseconds(value: Any) -> Any:
-    return json.loads(re.sub(r'"(\d+)ms"', r'"\g<1>000us"', json.dumps(value)))
+    return json.loads(re.sub(r'"(\d+)ms"', lambda time: f'"{int(time[1]) * 1000}us"', json.dumps(value)))
 
 
 def with_defaults(scenario: Json) -> Json:

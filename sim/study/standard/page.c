@@ -113,9 +113,9 @@ static void introduce_compared_table(const struct fault_comparison *all, struct 
         doc_print(doc, "<p>Why the change does not pass:</p>\n<ul>\n%s</ul>\n",
                   strs_join(items, ""));
     DOC_SAY(doc,
-            "In the table, PASS, WARN and FAIL do not compare B with A. They judge one cluster "
-            "alone, by limits that can grow with its own timeouts. A slower B can therefore "
-            "pass where A has a warning.");
+            "The verdicts in the table do not compare B with A. They judge one cluster alone, by "
+            "limits that can grow with its own timeouts. A slower B can therefore pass where A "
+            "has a warning.");
 }
 
 /* Adds the head, the table, the charts and the findings. A pass is only as good as its caveats, so
