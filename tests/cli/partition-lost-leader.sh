@@ -65,6 +65,16 @@ run all 1 "$(isolate b1 16s)" --set 'topics[0].min_insync_replicas=1'
 holds "if it is elected again, its failover and its downtime end together" \
     json_has '[.outages[] | select(.subject == "partition" or .subject == "writes") | .end_ms] | length == 2 and min == max'
 
+# The controller fences its own broker while it is isolated, and can commit that only after the repair.
+plan late '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "2ms"},
+    "elector": {"timeout": "3s", "heartbeat": "1s", "rules": "kraft"}, "topics": [{"name": "t", "partitions": 3, "replication_factor": 3}],
+    "clients": [{"produce": {"topic": "t", "every": "500ms", "acks": "all"}}],
+    "timeline": [{"at": "2s", "do": "heartbeat-stop", "node": "leader", "for": "4s"},
+                 {"at": "4300ms", "do": "isolate", "node": "leader", "for": "800ms"}]}'
+"$program" run "$folder/late.json" --seed 1 --format json >"$folder/out"
+holds "a decision that is committed after an outage does not count that outage again" \
+    json_has '[.partitions.episodes[] | select(.cause != "start") | [.outcome, .at_ms]] == [["resumed", 4300], ["elected", 5100]]'
+
 # ---- the offsets topic, which b2 leads ----
 
 offsets() { echo 'topics[1]={"name": "__consumer_offsets", "partitions": 1, "replication_factor": '"$1"'}'; }

@@ -44,7 +44,8 @@ static void begin(struct partition_episodes *episodes, uint32_t partition,
 }
 
 /* What was decided while the leader led is being done now. If it is replaced, the episode counts
- * from the fault, but not from before it took over. */
+ * from the fault. It never begins before the previous one ended: a decision can stay uncommitted
+ * while the leader is cut off or paused, and that time belongs to the earlier episode. */
 static void begin_decided(struct partition_episodes *episodes, uint32_t partition, uint64_t now_ns)
 {
     struct partition_state *state = &episodes->states[partition];
@@ -52,11 +53,12 @@ static void begin_decided(struct partition_episodes *episodes, uint32_t partitio
         begin(episodes, partition, PARTITION_LOST_UNPLANNED, now_ns);
         return;
     }
-    uint64_t fault_ns = max_u64(state->fault_ns, last(episodes, partition)->end_ns);
+    uint64_t earliest_ns = last(episodes, partition)->end_ns;
+    uint64_t decided_ns = max_u64(state->decided_ns, earliest_ns);
+    uint64_t fault_ns = max_u64(state->fault_ns, earliest_ns);
     begin(episodes, partition, (enum partition_cause)state->decided_cause,
-          state->agreed == state->leader ? state->decided_ns
-                                         : min_u64(fault_ns, state->decided_ns));
-    last(episodes, partition)->decided_ns = state->decided_ns;
+          state->agreed == state->leader ? decided_ns : min_u64(fault_ns, decided_ns));
+    last(episodes, partition)->decided_ns = decided_ns;
     last(episodes, partition)->elector = state->elector;
     last(episodes, partition)->silence = state->silence;
     state->decided_ns = UINT64_MAX;
