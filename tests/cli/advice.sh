@@ -119,7 +119,7 @@ explain_raft_scenario consul-1.19 3 '{"at": "9s", "do": "stop", "node": "n2", "f
     --set duration=90s
 holds "a voter that autopilot removed calls for a least number of voters" advised Survive "min_quorum = 3"
 explain_raft_scenario consul 6 '{"at": "30s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true}' --set cluster.voters=3 --seeds 10
-holds "where no single change cures, a pair does" advised 1 "Promote the non-voting servers" "retire servers one at a time"
+holds "where no single change cures, a pair does" advised 1 "In addition, promote the non-voting servers" "retire servers one at a time"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "5s", "planned": true}'
 holds "a crash that was planned gets advice on the step" advised 1 "Stop servers with SIGTERM"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "restart", "node": "n1", "planned": false}'
@@ -199,7 +199,7 @@ holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout
     --set 'expected_harms=["no-leader"]' >"$folder/out"
 holds "a seed that never elects a leader counts as leaderless throughout" says "median goes from 20 s to"
 
-holds "no advice shortens a timeout where a live leader was deposed, nor lengthens the outage" \
+holds "where a live leader was deposed, only a missed limit gets a shorter timeout, and no advice lengthens the outage" \
     python3 tests/cli/lib/harmless_advice.py "$program" "$folder" "$(few_or_all 8 20)"
 
 # Succeeds if explain gives the same advice with one worker and with five. Arguments: scenario.

@@ -1,6 +1,6 @@
 """Runs explain on random scenarios in which a running leader is deposed.
 
-Fails if any advice shortens the election timeout or lengthens the outage.
+Fails if any advice lengthens the outage. Only a missed limit may get a shorter election timeout, and that must add no harm.
 Usage: harmless_advice.py PROGRAM FOLDER SCENARIOS"""
 
 import json
@@ -45,12 +45,12 @@ def random_leader_fault(chance: random.Random) -> dict[str, Any]:
     return {"at": f"{chance.randint(9, 11)}s", "for": "7s", **chance.choice(faults)}
 
 
-def helpful_advice_for(preset: str, nodes: int, seed: int, timeline: list[dict[str, Any]]) -> list[Any]:
-    """Writes a scenario with these settings and faults, runs `explain` on it, and returns the fixes that help."""
+def helpful_advice_for(preset: str, nodes: int, seed: int, timeline: list[dict[str, Any]], limit: bool = True) -> list[Any]:
+    """Runs `explain` on these settings and faults, and returns the fixes that help. With `limit`, every outage misses a check."""
     path = f"{sys.argv[2]}/drawn.json"
     with open(path, "w", encoding="utf-8") as file:
         json.dump({"seed": seed, "duration": "30s", "network": {"rtt": "2ms"},
-                   "expect": {"outage.total_ms": "<= 1ms"},
+                   "expect": {"outage.total_ms": "<= 1ms"} if limit else {},
                    "cluster": {"nodes": nodes, "raft": {"preset": preset}},
                    "clients": [{"propose": {"every": "500ms"}}], "timeline": timeline}, file)
     page = subprocess.run([sys.argv[1], "explain", path, "--seeds", "2", "--jobs", "1",
@@ -64,17 +64,22 @@ def main() -> None:
     for preset in ("etcd-3.6", "hashicorp-1.6"):
         assert any(shortens_election_timeout(preset, one["set"]) for one in helpful_advice_for(preset, 3, 1, [crash])), \
             f"{preset}: a crash that is too slow gets no shorter timeout, so this test would see none"
-    advised = 0
+    advised = advised_without_limit = 0
     for seed in range(SCENARIOS):
         preset = chance.choice(sorted(PRESETS))
         timeline = [random_leader_fault(chance)] + [crash] * chance.randint(0, 1)
-        advice = helpful_advice_for(preset, chance.choice([3, 5]), seed, timeline)
+        nodes = chance.choice([3, 5])
+        advice = helpful_advice_for(preset, nodes, seed, timeline)
+        without_limit = helpful_advice_for(preset, nodes, seed, timeline, limit=False)
         advised += bool(advice)
-        for one in advice:
-            assert not shortens_election_timeout(preset, one["set"]), (preset, seed, timeline, one)
+        advised_without_limit += bool(without_limit)
+        for one in advice + without_limit:
+            if shortens_election_timeout(preset, one["set"]):
+                assert one in advice and not one["adds"], (preset, seed, timeline, one)
             unit = "count" if one["without_ms"] is None else "ms"
             assert one[f"without_{unit}"] <= one[f"without_before_{unit}"], (preset, seed, timeline, one)
     assert advised * 4 >= SCENARIOS * 3, f"only {advised} scenarios got any advice"
+    assert advised_without_limit * 4 >= SCENARIOS, f"only {advised_without_limit} scenarios got any advice without a limit"
 
 
 main()
