@@ -200,7 +200,9 @@ class Case:
             named = [fix for fix in self.explained["advice"] if not fix["helps"] and all(
                 re.split(r": |\. | \(", re.sub(r"^If [^,]*, ", "", part))[0][1:] in entry.text
                 for part in fix["does"].split("In addition, "))]
-            entry.sets = self.base + tuple(max(named, key=lambda fix: "In addition" in fix["does"])["set"])
+            # One setting may have been tried with several values.
+            entry.sets = self.base + tuple(max(named, key=lambda fix: ("In addition" in fix["does"], sum(
+                value in entry.text for value in re.findall(r"\S+ = [\w.]+", f"{fix['does']} {fix['own_names']}"))))["set"])
         return entry.sets
 
     def pairs(self, entry: Entry, first: int = 0) -> Iterator[tuple[Json, Json]]:
@@ -599,10 +601,10 @@ def no_setting(case: Case, _: Entry) -> bool:
     return all(fix.heading == "Remove the cause:" for fix in case.fixes)
 
 
-@claim(rf'^A timeout of {FIGURE} would be too short, because the scenario\'s "pause" fault delayed heartbeats by {FIGURE}\.$')
-def pause_delayed_heartbeats(case: Case, _: Entry, _timeout: str, delay: str) -> bool | None:
-    """Checks only that a pause lasted that long."""
-    lengths = [re.fullmatch(r"([\d.]+)(m?s)", str(one.get("for"))) for one in case.tree.get("timeline", []) if one["do"] == "pause"]
+@claim(rf'^A timeout of {FIGURE} would be too short, because the scenario\'s "(pause|isolate)" fault delayed heartbeats by {FIGURE}\.$')
+def fault_delayed_heartbeats(case: Case, _: Entry, _timeout: str, action: str, delay: str) -> bool | None:
+    """Checks only that such a fault lasted that long."""
+    lengths = [re.fullmatch(r"([\d.]+)(m?s)", str(one.get("for"))) for one in case.tree.get("timeline", []) if one["do"] == action]
     number, unit = delay.split()
     return any(found and float(found[1]) * UNITS[found[2]] >= float(number) * UNITS[unit] for found in lengths) or None
 

@@ -393,7 +393,7 @@ def requests_did_not_arrive(ctx, broker):
 def waited_for_old_leader(ctx, broker, timeout):
     leader = ctx.trace.find("partition_changed", 0, ctx.at.low, partition=ctx.partition)[-1]["leader"]
     return (leader not in (None, broker) and (not timeout or timeout.has(REQUEST_TIMEOUT))
-            and not ctx.now("appended", partition=ctx.partition)
+            and all(one["node"] == broker for one in ctx.now("appended", partition=ctx.partition))
             and ctx.trace.find("sent", 0, ctx.at.high, "produce", to=broker))
 
 
@@ -787,7 +787,13 @@ def longest_wait_of_record(ctx, wait, name, at):
 
 @checks("The controller was lost too, and the new one restarted <n>'s session timeout")
 def session_timeout_restarted(ctx, broker):
-    return any(until <= fenced["at_ns"] and not ctx.trace.find("delivered", until, fenced["at_ns"] - SECOND, "broker_heartbeat", node=new, sender=broker)
+    """The new controller got no heartbeat of the old session. A restarted broker's attempts to register do not renew it."""
+    def is_renewed(new, until, fenced_ns):
+        crashes = ctx.trace.find("crashed", 0, fenced_ns, node=broker)
+        last_ns = min([fenced_ns - SECOND, *(one["at_ns"] for one in crashes[-1:])])
+        return ctx.trace.find("delivered", until, last_ns, "broker_heartbeat", node=new, sender=broker)
+
+    return any(until <= fenced["at_ns"] and not is_renewed(new, until, fenced["at_ns"])
                for _, _, new, until in ctx.trace.controller_outages()
                for fenced in ctx.trace.find("broker_fenced", broker=broker))
 
@@ -879,7 +885,9 @@ def quorum_size(ctx, size, voters):
 
 @checks("<ns> (?:was|were) down")
 def voters_were_down(ctx, nodes):
-    return ctx.at and all(ctx.trace.is_down(node, ctx.at.low) for node in nodes)
+    if not ctx.at:  # The story of the controllers' election has this sentence too.
+        return NotImplemented
+    return all(ctx.trace.is_down(node, ctx.at.low) for node in nodes)
 
 
 @checks(r"<ns> (?:was|were) paused \(line <i>\)")
