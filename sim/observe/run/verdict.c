@@ -293,7 +293,7 @@ static const char *no_leader_reason(const struct run *run)
     if (run->account.expected & (HARM_BIT(safety) | HARM_BIT(no_leader)))
         return NULL;
     const char *why = liveness_needs(&run->liveness, run->cluster, &until_ns);
-    const char *whole = str_duration(run->simulated_ns);
+    const char *whole = str_span(run->simulated_ns);
     uint64_t startup_ns =
         run->scenario->warm_start ? 0 : distribution_high(&run->scenario->startup);
     if (why)
