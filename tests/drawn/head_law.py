@@ -60,6 +60,8 @@ def repetitions(rows: list[str]) -> Iterator[str]:
             continue  # A fault's size, a duration or a seed may equal the measure.
         # Small counts are often equal by chance.
         measures = {one for one in figures(limit[2]) if one[1] or float(one[0]) > 9} if limit else set()
+        if limit and limit[1].startswith("client.") and re.search("no working (leader|controller)", row):
+            measures = set()  # That is another measure, even if clients waited just as long.
         if reason in row or measures & figures(row) or (limit and re.search(rf"{re.escape(limit[1])}(: | wanted)", row)):
             yield f"'{row}' repeats '{verdict}'"
 

@@ -63,8 +63,15 @@ def count_harms(case: Case, form: str, scenario: Json) -> Counter[str]:
 
 @law(*HARMS)
 def forms_are_judged_alike(case: Case) -> Iterator[str]:
-    """A harm that one form of a slow disk has on all seeds, the other forms have on some."""
+    """A harm that one form of a slow disk has on all seeds, the other forms have on some.
+
+    The exception is a cluster that never elects a leader. Its run goes on after `duration`, when the pieces have ended,
+    and so counts more terms. The pieces must then show a long outage."""
     runs = {form: count_harms(case, form, scenario) for form, scenario in all_forms(case).items()}
+    if runs["hardware"]["no-leader"] == RUNS:
+        pieces = runs.pop("pieces")
+        if not pieces["long-outage"] + pieces["no-leader"]:
+            yield "no leader is elected on the hardware, but the pieces cause no long outage"
     for harm in HARMS:
         fewest, *_, most = sorted(counts[harm] for counts in runs.values())
         case.counts[harm] += most == RUNS

@@ -35,7 +35,7 @@ class Ballots:
         """Returns which of the records the refusing node had last."""
         before = [one for record in records for one in self.facts.find(record, 0, refusal["at_ns"], node=refusal["node"])
                   if one["position"] < refusal["position"]]
-        return max(before, key=lambda one: one["position"], default={}).get("record")
+        return max(before, key=lambda one: one["position"])["record"] if before else None
 
     def was_leader(self, refusal):
         return self.latest(refusal, "became_leader", *ENDS) == "became_leader"

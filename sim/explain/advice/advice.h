@@ -42,12 +42,12 @@ struct advice {
     /* the name of the user's faulty code, such as "the elector", or NULL; if set, no fixes are
      * tried */
     const char *buggy;
-    bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
     /* The causes: each fault or permanent condition (such as slow disks) without which the harm
      * disappears. */
     struct strs necessary;
     struct cause_removal *removals; /* one for each of them, except "the faults" */
     size_t removal_count;
+    bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
     /* some fault could not be tested, because the reruns hit their limit on simulated events */
     bool partly_known;
     /* Set only if no single fault is necessary. `needs_faults`: the harm disappears when all faults
@@ -58,11 +58,11 @@ struct advice {
      * other fault that does, when it is added to them. `needs_several`: no single one does. */
     struct strs sufficient;
     bool needs_several;
+    bool others_miss_together; /* no other fault misses the limit alone, but together they do */
     /* Set only if the necessary faults do reproduce the problem. `aggravating`: each other fault
      * without which the outage or the wait is much shorter. For a missed limit, `also_enough` takes
      * its place: each other fault that misses the limit on its own. */
     struct strs aggravating, also_enough;
-    bool others_miss_together; /* no other fault misses the limit alone, but together they do */
     /* The paths of the entries that matter only because they kept another entry from helping */
     struct strs incidental;
     /* The removal of each named fault that no advised fix removes. These are measured, but not
