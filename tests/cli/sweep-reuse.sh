@@ -1,5 +1,7 @@
 # Tests that stored runs never stand in for code that has changed, in a report's default file or in a --store file.
 . tests/cli/lib/claims.sh
+# Turn off leak detection, because raftsim never frees a node whose library has crashed.
+export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0
 example=examples/own-raft
 plan crash '{"duration": "3s", "strict": true, "cluster": {"nodes": 3}, "network": {"latency": "2ms"},
     "timeline": [{"at": "1s", "do": "crash", "node": "leader", "for": "1s"}]}'
