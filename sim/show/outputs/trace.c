@@ -2,6 +2,7 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/user_log.h"
+#include "sim/observe/judge/promise.h"
 #include "sim/show/output.h"
 
 /* A line is made here and handed over whole; names longer than a line's room cannot occur. */
@@ -143,6 +144,57 @@ static void put_isr(struct line *line, const struct cluster_state *cluster,
     put(line, "]");
 }
 
+/* Adds the name of the record's partition, as scenarios write it. */
+static void put_partition_name(struct line *line, const struct scenario *scenario,
+                               uint32_t partition)
+{
+    const struct str_scope scope = str_scope_begin();
+    field_text(line, "partition_name", partition_name(scenario, partition));
+    str_scope_end(scope);
+}
+
+static void put_appended(struct line *line, const struct cluster_state *cluster,
+                         const struct record *record)
+{
+    const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
+    field_number(line, "produced", replica_record_at(replica, record->value)->record);
+}
+
+static void flush(struct line *line, FILE *out)
+{
+    fwrite(line->text, 1, line->count, out);
+    line->count = 0;
+}
+
+/* Without replies, only a commit shows that a client's command succeeded. */
+static bool lists_commands(const struct cluster_state *cluster)
+{
+    return !cluster->calls && !cluster->scenario->layout.partition_count &&
+           cluster_knows(cluster, KNOWS_LOGS);
+}
+
+/* Lists the commands among the newly committed entries that are still in the node's log. The list
+ * has no upper limit, so the line is written in parts. */
+static void put_commands(struct line *line, const struct cluster_state *cluster,
+                         const struct record *record, FILE *out)
+{
+    const struct node_state *node = cluster->nodes[record->node];
+    const char *before = "";
+    put_key(line, "commands");
+    put(line, "[");
+    for (uint64_t index = max_u64(record->value + 1, node->view->first);
+         index <= min_u64(record->index, node->view->last); index++) {
+        uint64_t command = node_entry(node, index).id;
+        if (command == 0 || command > cluster->commands)
+            continue;
+        flush(line, out);
+        put(line, before);
+        put_number(line, command);
+        before = ",";
+    }
+    put(line, "]");
+}
+
 static void write_record(const struct cluster_state *cluster, const struct record *record,
                          FILE *out)
 {
@@ -166,8 +218,16 @@ static void write_record(const struct cluster_state *cluster, const struct recor
         put_user_line(&line, user_log_line(cluster, record->value)->text);
     if (record->kind == RECORD_PARTITION_CHANGED)
         put_isr(&line, cluster, record);
+    if (record->kind == RECORD_PRODUCED)
+        field_number(&line, "client", produced_at(cluster->brokers, record->value)->client);
+    if (record->kind == RECORD_APPENDED)
+        put_appended(&line, cluster, record);
+    if (record->kind == RECORD_COMMITTED && lists_commands(cluster))
+        put_commands(&line, cluster, record, out);
+    if (strcmp(info->index, "partition") == 0 && record->index < scenario->layout.partition_count)
+        put_partition_name(&line, scenario, (uint32_t)record->index);
     put(&line, "}\n");
-    fwrite(line.text, 1, line.count, out);
+    flush(&line, out);
 }
 
 const struct output output_trace = {
