@@ -7,11 +7,11 @@ import math
 import sys
 from collections.abc import Iterator
 
-from incidents import Json
 from laws.case import Case, require
 from laws.reading import figure, harms
 from laws.runner import law, main
 from objective_incidents import objective_incident
+from scenario_facts import Json
 
 RUNS = 6  # This is the fewest that can confirm a fix.
 OTHER_SEEDS = 7

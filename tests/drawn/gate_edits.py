@@ -11,9 +11,9 @@ import sys
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from incidents import Json, election_timeout_ms, has_topics, ms, parse_ms
 from laws.case import Case, CommandFailed, require
 from laws.runner import law, main
+from scenario_facts import Json, election_timeout_ms, has_topics, ms, parse_ms
 
 SEEDS = "1..12"  # The sign test needs 10.
 LIBRARY = sys.argv.pop(5) if len(sys.argv) > 5 else ""

@@ -15,7 +15,8 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from incidents import Json, ordinary_failover_ms, random_incident, with_loose_ends
+from incidents import random_incident, with_loose_ends
+from scenario_facts import Json, ordinary_failover_ms
 
 RESULT_LINES = re.compile(r"^(?:Convergence|Term churn|Failover)  .*(?:\n {8}.*)*", re.MULTILINE)
 

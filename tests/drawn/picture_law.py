@@ -7,10 +7,11 @@ import re
 import sys
 from collections.abc import Iterator
 
-from incidents import Json, with_loose_ends
+from incidents import with_loose_ends
 from laws.case import FEATURES, Case
 from laws.reading import outage_metrics, page_data, wait_metrics
 from laws.runner import law, main
+from scenario_facts import Json
 
 ROUNDING_US = 2
 UNITS_US = {"ms": 1e3, "s": 1e6}

@@ -6,10 +6,11 @@ import random
 import sys
 from collections.abc import Iterator
 
-from incidents import Json, hardware, has_topics, kafka_cluster, ms, node_names, raft_cluster, workload
+from incident_clusters import hardware, kafka_cluster, raft_cluster
 from laws.case import Case, require
 from laws.reading import figure, harms
 from laws.runner import law, main
+from scenario_facts import Json, has_topics, ms, node_names, workload
 
 RUNS = 3
 # Each of these is worse if it is higher. A longer run would dilute all but the first.

@@ -9,9 +9,9 @@ import sys
 from collections import Counter
 from collections.abc import Iterator
 
-from incidents import Json
 from laws.case import Case
 from laws.runner import law, main
+from scenario_facts import Json
 
 RUNS = 10
 HARMS = ("term-churn", "backlog")

@@ -9,8 +9,8 @@ import sys
 from pathlib import Path
 from typing import Iterator
 
-from incidents import Json
 from objective_incidents import objective_incident
+from scenario_facts import Json
 
 
 def instants_ms(text: str) -> list[float]:

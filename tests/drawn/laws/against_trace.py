@@ -2,11 +2,11 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from incidents import parse_ms, workload
 from laws.case import Case, require
 from laws.reading import ORDINARY_REQUEST_MS, ROUNDING_MS, Outage, figure, leader_outages, partition_outages
 from laws.runner import law
 from laws.writes import actions_during, had_followers_in_sync, leader_before, longest_gap_ms, success_times, writable_until_ms
+from scenario_facts import parse_ms, workload
 
 STALL_MARGIN_MS = 1000  # By the manual, a leader that cannot commit for less than this need not count as stalled.
 

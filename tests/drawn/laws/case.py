@@ -10,7 +10,8 @@ from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from incidents import Json, has_topics, is_rolling, random_incident, with_calm_end
+from incidents import random_incident, with_calm_end
+from scenario_facts import Json, has_topics, is_rolling
 
 VERDICTS = {0, 1, 3, 4, 6}  # These are the exit statuses of a command that ran.
 HUNG_SECONDS = 120

@@ -5,11 +5,11 @@ To save time, the sweeps stop after three seeds if those agree, which overlooks 
 from collections import Counter
 from collections.abc import Iterator
 
-from incidents import OFFSETS, Json, actions_of, broker_names, controller_names, is_rolling, ms, parse_ms, workload
 from laws.case import Case, require
 from laws.reading import ELECTION_FIGURES, cell, figure, harms, partition_episodes
 from laws.runner import law
 from laws.two_runs import temporary_faults, with_node_names
+from scenario_facts import OFFSETS, Json, actions_of, broker_names, controller_names, is_rolling, ms, parse_ms, workload
 
 RUNS, FIRST_RUNS, OUTLIERS, MOST_RUNS = 12, 3, 2, 8
 # Times differ clearly if they differ by more than this share plus this time. Smaller shifts come from where a fault

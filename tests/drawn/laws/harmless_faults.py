@@ -2,10 +2,11 @@
 import json
 from collections.abc import Iterator
 
-from incidents import Json, actions_of, broker_names, election_timeout_ms, ms, node_names, parse_ms, with_lossy_node
+from incidents import with_lossy_node
 from laws.case import Case, require
 from laws.reading import changed_results, figure, leader_outages, partition_episodes
 from laws.runner import law
+from scenario_facts import Json, actions_of, broker_names, election_timeout_ms, ms, node_names, parse_ms
 
 # A harmless fault may move an event by this much: a drift of 50 ppm adds up to 5 ms in 100 s.
 SHIFT_MS = 5

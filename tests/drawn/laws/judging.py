@@ -1,10 +1,11 @@
 """The law that an objective, a check or an expected harm does not change what is measured."""
 from collections.abc import Iterator
 
-from incidents import Json, cut_short, election_timeout_ms, is_rolling, ms, ordinary_failover_ms, with_loose_ends
+from incidents import cut_short, with_loose_ends
 from laws.case import FEATURES, Case
 from laws.reading import outage_metrics, wait_metrics
 from laws.runner import law
+from scenario_facts import Json, election_timeout_ms, is_rolling, ms, ordinary_failover_ms
 
 HARMS = ["no-leader", "partitions-down", "clients-unserved", "not-survived"]
 DAMAGE = ["data.lost", "produce.lost", "produce.conflicting"]

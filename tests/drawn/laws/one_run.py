@@ -2,12 +2,12 @@
 from collections.abc import Iterator
 from itertools import pairwise
 
-from incidents import parse_ms, workload
 from laws.case import Case, require
 from laws.reading import (ROUNDING_MS, figure, leader_outages, lists_all_outages, partition_episodes, partition_outages,
                           row_end_ms, run_length_ms)
 from laws.runner import law
 from laws.writes import writable_until_ms
+from scenario_facts import parse_ms, workload
 
 
 @law()

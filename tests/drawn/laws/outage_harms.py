@@ -3,10 +3,11 @@ import copy
 from collections import defaultdict
 from collections.abc import Iterator
 
-from incidents import Json, faults_of, ms, parse_ms, with_loose_ends, with_recurring_fault
+from incidents import with_loose_ends, with_recurring_fault
 from laws.case import FEATURES, Case, require
 from laws.reading import ROUNDING_MS, harms, row_end_ms, row_length_ms
 from laws.runner import law
+from scenario_facts import Json, faults_of, ms, parse_ms
 
 HARMS = ("long-outage", "client-outage", "term-churn")
 OUTAGE_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage", "not-survived"}

@@ -6,10 +6,11 @@ import sqlite3
 from collections.abc import Iterator
 from contextlib import closing
 
-from incidents import Json, cut_short, with_loose_ends
+from incidents import cut_short, with_loose_ends
 from laws.case import FEATURES, Case, require
 from laws.reading import FIGURES, figure, leader_rows, outage_metrics, row_end_ms, row_length_ms, same, wait_metrics
 from laws.runner import law
+from scenario_facts import Json
 
 CHART_SHARE = 0.25  # Charts are slow, so only this share of the scenarios gets them.
 

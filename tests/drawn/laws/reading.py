@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from incidents import Json, has_topics
+from scenario_facts import Json, has_topics
 
 ROUNDING_MS = 0.001
 ORDINARY_REQUEST_MS = 100  # On an incident's hardware, a request that meets no fault takes less than this.

@@ -3,11 +3,12 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
-from incidents import Json, actions_of, election_timeout_ms, random_incident, with_loose_ends
+from incidents import random_incident, with_loose_ends
 from laws.case import FEATURES, Case, require
 from laws.reading import ROUNDING_MS, leader_rows, row_end_ms, same
 from laws.runner import law
 from outages_from_trace import Outage, find_outages
+from scenario_facts import Json, actions_of, election_timeout_ms
 
 ACTIONS = ["crash", "pause", "isolate"]  # outages_from_trace.py knows only these.
 KINDS = [*ACTIONS, "majority", "controller"]

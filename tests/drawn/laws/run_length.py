@@ -1,13 +1,14 @@
 """Laws about the length of a run: where it ends, and what happens afterwards, changes nothing that came before."""
 from collections.abc import Iterator
 
-from incidents import (SPORADIC, Json, actions_of, cut_short, faults_of, last_change_ms, ms, ordinary_failover_ms, parse_ms,
-                       random_fault, with_loose_ends)
+from incident_faults import random_fault
+from incidents import cut_short, with_loose_ends
 from laws.case import FEATURES, Case, require
 from laws.outage_harms import HARMS, harmful_incident, removed_harms
-from laws.reading import (ORDINARY_REQUEST_MS, changed_figures, changed_results, figure, harms, leader_outages,
-                          lists_all_outages, outage_metrics, row_end_ms, wait_metrics)
+from laws.reading import (ORDINARY_REQUEST_MS, changed_figures, changed_results, figure, harms, leader_outages, lists_all_outages,
+                          outage_metrics, row_end_ms, wait_metrics)
 from laws.runner import law
+from scenario_facts import SPORADIC, Json, actions_of, faults_of, last_change_ms, ms, ordinary_failover_ms, parse_ms
 
 
 def is_temporary(scenario: Json) -> bool:

@@ -4,9 +4,9 @@ import random
 import re
 from collections.abc import Iterator
 
-from incidents import Json
 from laws.case import Case, require
 from laws.runner import law
+from scenario_facts import Json
 
 RUNS = 4
 ENOUGH_ELECTIONS = 8

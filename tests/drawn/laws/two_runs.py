@@ -3,10 +3,10 @@ import json
 import re
 from collections.abc import Iterator
 
-from incidents import SPORADIC, Json, actions_of, is_rolling, ms, parse_ms, waits_for_health
 from laws.case import Case, require
 from laws.reading import FIGURES, ROUNDING_MS, cell, changed_results, figure, leader_outages
 from laws.runner import law
+from scenario_facts import SPORADIC, Json, actions_of, is_rolling, ms, parse_ms, waits_for_health
 
 
 def with_node_names(case: Case) -> Json:

@@ -3,9 +3,9 @@ import math
 from collections.abc import Iterable
 from itertools import pairwise
 
-from incidents import Json, broker_names
 from laws.case import Case
 from laws.reading import ROUNDING_MS, Outage
+from scenario_facts import Json, broker_names
 
 LINK_ACTIONS = {"cut", "isolate", "loss", "delay"}
 

@@ -1,0 +1,6 @@
+# Tests the cases whose right answers are written down: those of tests/known-bugs are wrong, and those of tests/right-answers right.
+. tests/cli/lib/claims.sh
+
+python3 -B tests/drawn/known_bugs.py "$program" || echo "not ok all cases can be read"
+holds "the laws' generator draws every action, both transports, several clients, windows and objectives" \
+    python3 -B tests/drawn/every_action.py "$program" 140
