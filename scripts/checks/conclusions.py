@@ -40,6 +40,8 @@ def outages(run: dict[str, Any]) -> Iterator[str]:
         lengths[kind].append(end_ms - outage["start_ms"])
     for kind, found in sorted(lengths.items()):
         yield f"{kind}: {len(found)} in {number(sum(found))} ms"
+    if unlisted := run["outage_count"] - len(run["outages"]):
+        yield f"{unlisted} more outages"
 
 
 def of_run(output: str) -> str:
