@@ -73,7 +73,7 @@ plan fatal '{"duration": "30s", '"$etcd"', "timeline": [{"at": "5s", "do": "cras
  {"at": "29.5s", "do": "crash", "node": ["n1", "n2", "n3"]}]}'
 run_explain fatal.json
 tells "an outage that never ends comes before a longer one" "The last outage began at 29.500 s" "--at 32372ms"
-holds "  and a longer run is not offered as the fix" lacks 'Increase "duration"'
+holds "  and a longer run is not offered as the fix" lacks duration
 run_explain fatal.json --set duration=400s --set 'timeline[0]={"at": "5s", "do": "crash", "node": "all", "for": "300s"}' \
     --set 'timeline[1].at=395s'
 tells "  however long that one was" "The last outage began at 395.000 s"
