@@ -40,6 +40,13 @@ holds "a folder narrows them" test "$(planted_lines --since "$first" raft)" = "r
 
 # With one word, the program returns 2. This test notices only the loop's bound and the negated condition.
 echo '"$RAFTSIM"; [ $? -eq 2 ] && echo ok two' >tests/cli/sum.sh
+# A scenario's run has 6 words. Of the missed bugs, only the two that weaken `count < 6` change its exit status.
+sed -i 's/count < 9/count < 6/' sim/cli/main.c
+mkdir scenarios && touch scenarios/only.json
 expect "the bugs are tried on the given tests" 0 scripts/checks/plant-bugs --since "$first" --jobs 1 --tests tests/cli/sum.sh
 tells "  and scored by kind" "dropped condition: 0 of 2 caught" "moved boundary: 0 of 3 caught" \
     "moved loop bound: 1 of 1 caught" "negated condition: 1 of 1 caught" "2 of 7 caught;"
+listed() { sed -nE 's/^ *[0-9]+ [a-z/]+\.c:[0-9]+: .*: (MISSED|caught)/\1/p' "$folder/out"; }
+holds "missed bugs that change an output come first, with the scenario; caught ones come last" \
+    test "$(listed | sed -E '/output of/!s/[, ].*//' | uniq -c | xargs)" = \
+    "2 MISSED, although it changes the output of scenarios/only.json 3 MISSED 2 caught"
