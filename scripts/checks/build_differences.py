@@ -27,6 +27,9 @@ CHART_DATA = re.compile(r"""(data-chart=)('[^']*'|"[^"]*")""")
 BASELINE_HEADER = "raftsim-baseline/"
 # A JSON object without a "schema" key is recognised by one of these keys.
 FORMAT_BY_KEY = {"record": "trace", "traceEvents": "perfetto", "properties": "json-schema", "cluster": "scenario"}
+# These match lines of data_differences. An object that becomes another value loses its fields.
+REMOVAL = re.compile(r": (removed|no longer written|an object -> .*|\d+ -> \d+ blocks of JSON or CSV)$")
+CHANGED_VERDICT = re.compile(r"^status \d+: |\.(verdicts?|judgement\.word|light|exit_status|held|passed)(\[\d*\])?: .* -> ")
 
 
 @dataclass
@@ -190,6 +193,11 @@ def data_differences(old: dict[str, Output], new: dict[str, Output], timed: bool
             else:
                 lines = value_differences("", parse(before.source), parse(after.source), timed)
             yield from (f"{name}: {before.format} {line}" for line in lines)
+
+
+def is_breaking(line: str) -> bool:
+    """Returns true if a line of data_differences reports a removal, or a changed verdict or exit status."""
+    return bool(REMOVAL.search(line) or CHANGED_VERDICT.search(line))
 
 
 def text_differences(old: dict[str, Output], new: dict[str, Output]) -> Iterator[str]:

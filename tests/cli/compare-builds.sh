@@ -49,6 +49,25 @@ grep '^#' tests/builds/intended.ini >"$folder/no-entries"
 expect "a list without entries passes equal builds" 0 edited '' --intended "$folder/no-entries"
 expect "  and allows no difference" 1 edited "$append" --intended "$folder/no-entries"
 notices "an entry that matches nothing fails" '' 'no difference matches the entry [New fields]' "${intended[@]}"
+
+printf '[Anything]\ndifference = .\n' >"$folder/intended"
+remove='/^\t"scenario"/d'
+warn='s/("word":\s*)"PASS"/\1"WARN"/'
+expect "a pattern allows a changed figure" 0 edited 's/("runs":\s*)2,/\13,/' "${intended[@]}"
+notices "no pattern allows a removed field" "$remove" '.scenario: removed' "${intended[@]}"
+notices "no pattern allows a changed verdict" "$warn" '.judgement.word: "PASS" -> "WARN"' "${intended[@]}"
+expect "no pattern allows another exit status" 1 \
+    compare_with 'real "$@"; [ $# = 1 ]' --commands "$folder/commands" "${intended[@]}"
+tells "  and it is described" 'status 1: exit 0 -> 1'
+cat >"$folder/intended" <<'END'
+[Named]
+exactly = stdout 1: raftsim-sweep/1 .scenario: removed
+    stdout 1: raftsim-sweep/1 .judgement.word: "PASS" -> "WARN"
+END
+expect "an entry that names a removal and a verdict allows them" 0 edited "$remove; $warn" "${intended[@]}"
+notices "it allows no other verdict" "$remove; ${warn/WARN/FAIL}" '"PASS" -> "FAIL"' "${intended[@]}"
+notices "each of its lines must match" "$warn" '[Named]: stdout 1: raftsim-sweep/1 .scenario: removed' "${intended[@]}"
+
 echo 'raftsim run missing.json' >"$folder/commands"
 expect "a command that both builds refuse fails" 1 compare_with 'real "$@"' --commands "$folder/commands"
 tells "  and its error is shown" 'exit status 2:'
