@@ -60,6 +60,7 @@ int main(int argc, char **argv)
             fprintf(stderr, "unit: no tests of %s are built in\n", argv[i]);
             return EXIT_FAILURE;
         }
+    setenv("RAFTSIM_CHECK_LAWS", "1", 1);
     SRunner *runner = srunner_create(NULL);
     for (size_t i = 0; i < suite_count; i++)
         if (argc == 1 || is_named(suites[i].file, argv + 1))

@@ -1,6 +1,9 @@
 /* Tests which fault is blamed for an outage. The right answers come from "Outages and results" in
  * reports/methods.md. */
+#include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "sim/base/str.h"
 #include "sim/observe/run/laws.h"
@@ -170,4 +173,34 @@ TEST(blaming_a_slowdown_that_held_nothing_up_breaks_a_law)
     ck_assert_str_eq(find_broken_law(stage.run->measures),
                      "a slowdown that is blamed has held something up");
     stage_close(&stage);
+}
+
+/* Judges a run that breaks a law in a child process, and returns the child's exit status. */
+static int status_after_broken_law(bool as_user)
+{
+    pid_t child = fork();
+    ck_assert_int_ge(child, 0);
+    if (!child) {
+        close(STDERR_FILENO);
+        if (as_user)
+            unsetenv("RAFTSIM_CHECK_LAWS");
+        struct stage stage;
+        stage_open_led(&stage, "", "{'at': '3s', 'do': 'crash', 'node': 'n1'}");
+        run_to_end(stage.run, &stage.scenario, stage.scenario.seed, NULL);
+        const struct episode *outages;
+        uint32_t count = measures_episodes(stage.run->measures, &outages);
+        stage.run->cluster->deeds[outages[count - 1].fault - 1].noticed = false;
+        run_judge(stage.run);
+        _exit(find_broken_law(stage.run->measures) ? EXIT_SUCCESS : EXIT_FAILURE);
+    }
+    int status;
+    ck_assert_int_eq(waitpid(child, &status, 0), child);
+    ck_assert(WIFEXITED(status));
+    return WEXITSTATUS(status);
+}
+
+TEST(a_broken_law_stops_a_test_but_not_a_user)
+{
+    ck_assert_int_eq(status_after_broken_law(false), 70);
+    ck_assert_int_eq(status_after_broken_law(true), EXIT_SUCCESS);
 }

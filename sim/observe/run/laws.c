@@ -1,6 +1,7 @@
 #include "sim/observe/run/laws.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/observe/measure/outage.h"
 
@@ -54,4 +55,14 @@ const char *find_broken_law(const struct measures *measures)
         law = law_broken_by_outage(cluster, &outage, ended_ns);
     free(ended_ns);
     return law;
+}
+
+void assert_laws_if_enabled(const struct measures *measures)
+{
+    const char *enabled = getenv("RAFTSIM_CHECK_LAWS");
+    if (!enabled || strcmp(enabled, "1") != 0)
+        return;
+    const char *law = find_broken_law(measures);
+    if (law)
+        must_failed(law, __FILE__, __LINE__);
 }
