@@ -9,6 +9,7 @@ import sys
 # Importing a file registers its laws.
 from laws import (against_trace, distributions, harmless_faults, judging, one_run, outage_harms, outputs, recomputed_outages,
                   run_length, term_churn, two_runs)
+from laws import against_twin
 from laws.runner import main
 
 if __name__ == "__main__":
