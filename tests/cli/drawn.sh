@@ -26,8 +26,6 @@ if at_full_speed; then
         python3 -B tests/drawn/tuned.py "$program" "$folder/tuned" 1 "$(few_or_all 2 12)"
     holds "longer timeouts never turn a fault that was not survived into a green run" \
         python3 -B tests/drawn/longer_timeouts.py "$program" "$folder/timeouts" 1 "$(few_or_all 12 60)"
-    # This checker shares no code with raftsim, and judges a run only by its clients' requests and replies.
-    python3 -B tests/drawn/outside_judge.py "$program" "$folder/judged" 1 "$(few_or_all 24 100)" || echo "not ok the outside judge ends"
     holds "each shipped scenario has the same hash as block-style YAML and as JSON with comments" \
         python3 -B tests/cli/lib/rewritten.py "$program" "$folder/shipped"
 fi

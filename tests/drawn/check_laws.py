@@ -7,8 +7,8 @@ is broken, if it never applied, or if raftsim refused a scenario. A seed that te
 import sys
 
 # Importing a file registers its laws.
-from laws import (against_trace, distributions, harmless_faults, judging, one_run, outage_harms, outputs, recomputed_outages,
-                  run_length, term_churn, two_runs)
+from laws import (against_trace, client_figures, client_harms, distributions, harmless_faults, judging, one_run,
+                  outage_harms, outputs, recomputed_outages, run_length, term_churn, two_runs)
 from laws import against_twin
 from laws.runner import main
 

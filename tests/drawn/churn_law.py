@@ -14,8 +14,9 @@ from collections.abc import Iterator
 
 from laws.case import Case, require
 from laws.runner import law, main
-from outside_judge import KRAFT, Json
+from scenario_facts import Json
 
+KRAFT = ["kraft-3.9", "kraft-4.0", "kraft-4.3"]
 RUNS = ["--runs", "10", "--jobs", "1"]  # the fewest seeds on which the sign test can reject
 LIMIT = 4
 EXCLUDING_HARMS = {"term-churn", "safety", "no-leader", "partitions-down"}

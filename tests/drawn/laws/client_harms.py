@@ -1,0 +1,220 @@
+"""Laws that compare the verdict of a run with the service that client_model.py finds in its trace.
+
+The thresholds are those of reports/methods.md, with a margin of 10 % each way: a symptom must be clear to forbid a PASS,
+and a borderline one justifies a harm."""
+from collections import defaultdict
+from collections.abc import Iterator
+from itertools import accumulate
+from math import inf
+
+from client_model import HEALTHY_MS, Flow, Model, Request, Span
+from incidents import with_lossy_node, with_objectives, with_recurring_fault
+from laws.case import Case, require
+from laws.client_figures import durations, model_of, windows_of
+from laws.reading import ROUNDING_MS, harms, row_end_ms
+from laws.runner import law
+from scenario_facts import Json, election_timeout_ms, has_topics, ms, ordinary_failover_ms, parse_ms, workloads
+
+CLEAR, BORDERLINE = 1.1, 0.9
+LONGEST_LIMIT_MS = 60000
+NODE_FAILURES = {"crash", "stop", "restart", "wipe", "destroy", "pause", "isolate", "partition", "disk-stall", "disk-full",
+                 "new-address", "apply-stall"}
+# Each harm to clients needs one of these symptoms.
+SYMPTOMS = {"client-outage": {"long wait", "frequent outages"}, "clients-unserved": {"long wait"}, "backlog": {"backlog"},
+            "requests-failed": {"frequent failures"}, "records-dropped": {"dropped record"}}
+
+
+def interval_ms(scenario: Json, flow: Flow) -> float:
+    """Returns the time between the flow's requests. For a consumer, that is the time between one partition's records."""
+    load = scenario["clients"][flow.client - 1][flow.kind]
+    every = parse_ms(load["every"]) if "every" in load else max(parse_ms(one.get("every", "0ms")) for one in workloads(scenario))
+    return every * next((topic["partitions"] for topic in scenario.get("topics", []) if topic["name"] == load.get("topic")), 1)
+
+
+def limit_ms(scenario: Json, flow: Flow, after_failure: bool) -> float:
+    """A wait's limit "is an ordinary failover plus the request interval. If a node or leader failed meanwhile, the client's
+    `timeout` is added." It "adds up to 10 s, or 30 s for Kafka, and at most 60 s with the failover"."""
+    client, most = scenario["clients"][flow.client - 1], 30000 if has_topics(scenario) else 10000
+    timeout = min(most, parse_ms((client[flow.kind] if has_topics(scenario) else client).get("timeout", ms(most))))
+    failover = min(LONGEST_LIMIT_MS, ordinary_failover_ms(scenario) + after_failure * timeout)
+    return max(HEALTHY_MS, failover + interval_ms(scenario, flow))
+
+
+def node_failed(result: Json, time: Span) -> bool:
+    failures = [(row["start_ms"], row_end_ms(row)) for row in result["outages"] if row["subject"] != "client"]
+    failures += [(one["at_ms"], one["end_ms"] or inf) for one in result["actions"] if one["do"] in NODE_FAILURES and "at_ms" in one]
+    return any(start < time.end and time.start <= end for start, end in failures)
+
+
+def long_wait(scenario: Json, result: Json, model: Model, flow: Flow, scale: float) -> str | None:
+    for time, length in model.waits(flow):
+        if scale == BORDERLINE:  # Only its next record shows a client that a partition has stalled.
+            is_long = length.high + interval_ms(scenario, flow) > scale * ordinary_failover_ms(scenario)
+        else:  # A consumer's fetch is sent before its record exists, so an earlier failure may hold it up.
+            asked = Span(time.start - (30000 if flow.kind == "consume" else interval_ms(scenario, flow)), time.end)
+            is_long = length.low > ordinary_failover_ms(scenario) and \
+                length.low > scale * limit_ms(scenario, flow, node_failed(result, asked))
+        if is_long:
+            return f"from {time.start:.0f} to {time.end:.0f} ms"
+    return None
+
+
+def frequent_outages(scenario: Json, model: Model, flow: Flow, scale: float) -> str | None:
+    """Finds where "four or more outages together exceed the downtime budget", which is a tenth of their period, "plus 10 s or ten
+    election timeouts, whichever is less"."""
+    total, count, first = 0.0, 0, 0.0
+    for time, length in model.waits(flow):
+        waited = length.low if scale == CLEAR else length.high
+        if waited >= HEALTHY_MS * scale:
+            if total <= (time.start - first) / 10:
+                total, count, first = 0.0, 0, time.start
+            total, count = total + waited, count + 1
+            if count >= 4 and total - (time.end - first) / 10 > min(10000, 10 * election_timeout_ms(scenario)) * scale:
+                return f"{count} from {first:.0f} to {time.end:.0f} ms"
+    return None
+
+
+def failure_bursts(outcomes: list[tuple[float, bool]], limit: float, scale: float) -> str | None:
+    """Finds where "over 5 % of requests fail, in at least 15 bursts, for longer than a wait's limit"."""
+    bursts = [i for i, (_, ok) in enumerate(outcomes) if not ok and (i == 0 or outcomes[i - 1][1])]
+    failed = [0, *accumulate(not ok for _, ok in outcomes)]
+    for position, first in enumerate(bursts):
+        for count, last in enumerate(bursts[position:], 1):
+            if failed[last + 1] - failed[first] <= (last - first + 1) * scale / 20:
+                break
+            if count >= round(15 * scale) and outcomes[last][0] - outcomes[first][0] > limit * scale:
+                return f"{count} bursts from {outcomes[first][0]:.0f} to {outcomes[last][0]:.0f} ms"
+    return None
+
+
+def frequent_failures(scenario: Json, flow: Flow, ended: list[Request], scale: float) -> str | None:
+    """Timeouts arrive later than refusals. So a clear symptom must show in the order of sending and in that of ending."""
+    limit = limit_ms(scenario, flow, scale == CLEAR)
+    found = [failure_bursts([(one.sent, one.ok) for one in ended], limit, scale),
+             failure_bursts(sorted((one.ended, one.ok) for one in ended), limit, scale)]
+    return found[0] or found[1] if (all if scale == CLEAR else any)(found) else None
+
+
+def backlog(scenario: Json, flow: Flow, ended: list[Request], scale: float) -> str | None:
+    """Finds where "most successful requests take over 1 s, for longer than an ordinary failover". One quick success ends a
+    clear backlog, and four end a borderline one. A consumed record needs a write and a fetch, so it may take twice as long."""
+    since, quick, slow = inf, 0, HEALTHY_MS * scale * (2 if flow.kind == "consume" else 1)
+    for one in sorted((one for one in ended if one.ok), key=lambda one: one.ended):
+        quick = quick + 1 if one.ended - one.sent <= slow else 0
+        since = min(since, one.ended) if not quick else inf if quick >= (1 if scale == CLEAR else 4) else since
+        if not quick and one.ended - since > ordinary_failover_ms(scenario) * scale:
+            return f"from {since:.0f} to {one.ended:.0f} ms"
+    return None
+
+
+def whole_producers(model: Model) -> list[Flow]:
+    """Returns each producer's records for all partitions as one flow."""
+    records: dict[int, list[Request]] = defaultdict(list)
+    for flow in model.flows:
+        if flow.kind == "produce" and flow.has_replies:
+            records[flow.client] += flow.requests
+    return [Flow(client, "produce", None, True, sorted(own, key=lambda one: one.sent)) for client, own in records.items()]
+
+
+def symptoms(case: Case, scale: float) -> dict[str, str]:
+    """Returns where the clients of the incident had each symptom."""
+    scenario, model = case.incident, model_of(case)
+    found: dict[str, str] = {}
+    for flow in model.flows + whole_producers(model):
+        warm = model.warm(flow).high if scale == CLEAR else model.warm(flow).low
+        ended = [one for one in flow.requests if one.sent >= warm and one.ended < inf]
+        seen = {"long wait": long_wait(scenario, case.result(), model, flow, scale),
+                "frequent outages": frequent_outages(scenario, model, flow, scale),
+                "backlog": backlog(scenario, flow, ended, scale)}
+        if flow.has_replies and not flow.partition:
+            seen["frequent failures"] = frequent_failures(scenario, flow, ended, scale)
+        if flow.has_replies and flow.kind == "produce":
+            seen["dropped record"] = next((f"at {one.ended:.0f} ms" for one in flow.requests if not one.ok and one.ended < inf), None)
+        found |= {symptom: f"{flow}, {where}" for symptom, where in seen.items() if where}
+    return found
+
+
+def verdict_differs(case: Case) -> Iterator[str]:
+    result, clear = case.result(), symptoms(case, CLEAR)
+    case.counts.update([*clear, "PASS" if result["judgement"]["word"] == "PASS" else "no PASS"])
+    if result["judgement"]["word"] == "PASS":
+        yield from (f"the run passes, despite {symptom}: {where}" for symptom, where in clear.items())
+    # A trace does not show a group's commits of its offsets.
+    reported = [harm for harm in result["harms"] if harm["name"] in SYMPTOMS and "offsets" not in harm["text"]]
+    borderline = symptoms(case, BORDERLINE) if reported else {}
+    yield from (f"no client sees {harm['name']}: {harm['text']}" for harm in reported if SYMPTOMS[harm["name"]].isdisjoint(borderline))
+
+
+@law("PASS", "long wait")
+def verdict_matches_service(case: Case) -> Iterator[str]:
+    """A run does not pass if a client had a long wait, frequent outages or failures, a backlog, or dropped a record.
+    And a run has a harm to clients only if some client had that symptom."""
+    yield from verdict_differs(case)
+
+
+@law("frequent outages", "frequent failures")
+def verdict_matches_recurring_trouble(case: Case) -> Iterator[str]:
+    """The same holds if the leader fails again and again, or if the client sits beside a node whose links lose packets."""
+    require(case.seed % 4 == 1 or case.seed % 8 == 0)
+    if case.seed % 8 == 1:
+        client = {"propose": {"every": "100ms", "ask": "any"}, "timeout": "300ms", "at": "n1"}
+        case.incident = with_lossy_node(case.incident, "n1") | {"clients": [client]}
+    else:
+        case.incident = with_recurring_fault(case.incident)
+    yield from verdict_differs(case)
+
+
+@law()
+def prompt_service_has_quorum(case: Case) -> Iterator[str]:
+    """If every request of a writing Raft client succeeds within 1 s, the run has no harm that needs a missing leader."""
+    model = model_of(case)
+    require(any(flow.kind == "propose" and all(one.ok and one.ended - one.sent < HEALTHY_MS or model.end - one.sent < HEALTHY_MS
+                                               for one in flow.requests if one.sent >= model.warm(flow).high)
+                for flow in model.flows))
+    for harm in sorted(harms(case.result()) & {"not-survived", "no-leader", "long-outage"}):
+        yield f"every request succeeds promptly, but the run has the harm {harm}"
+
+
+@law("met")
+def met_objective_matches_model(case: Case) -> Iterator[str]:
+    """A run meets no objective on waits, failed requests or the highest latency that the model misses."""
+    model, windows = model_of(case), windows_of(case)
+    for objective in case.run("objectives", with_objectives(case.incident))["objectives"]:
+        metric, _, window = objective["name"].partition("@")
+        if objective["answer"] != "met":
+            continue
+        right = model.longest_wait(windows.get(window, Span()))[0] if metric == "client.wait_ms" else \
+            model.failed_share(*durations(case)) if metric == "client.failed_share" else \
+            model.latency(1, Span(), *durations(case)) if metric == "request.latency_ms.max" else None
+        case.counts["met"] += right is not None
+        if right and right.low > objective["limit"] + ROUNDING_MS:
+            yield f"{objective['name']} is at least {right.low:g}, but its limit of {objective['limit']:g} is met"
+
+
+@law()
+def untested_objective_is_no_pass(case: Case) -> Iterator[str]:
+    """A run does not pass its objective on waits if every request ended before the first fault."""
+    require(case.seed % 10 == 1)
+    first_fault = parse_ms(case.incident["timeline"][0]["at"])
+    case.incident |= {"clients": [{"propose": {"every": "100ms", "until": ms(first_fault * 0.8)}, "timeout": "200ms"}],
+                      "objectives": {"client.wait_ms": "<= 60s"}}
+    model = model_of(case)
+    require(all(one.ended < model.first_action < inf for flow in model.flows for one in flow.requests))
+    if case.result()["judgement"]["word"] == "PASS":
+        yield "the run passes, although no request met a fault"
+
+
+@law()
+def met_objective_needs_no_repair(case: Case) -> Iterator[str]:
+    """If a run meets its objective on waits although its fault lasts until it is repaired, a later repair prolongs no wait
+    beyond that limit."""
+    fault = case.keep_first_fault()
+    require(case.seed % 4 == 3 and "for" in fault and fault["do"] in NODE_FAILURES)
+    limit = 2 * LONGEST_LIMIT_MS
+    case.incident |= {"timeline": [fault | {"until_repaired": True}], "objectives": {"client.wait_ms": f"<= {ms(limit)}"}}
+    require(case.result()["objectives"][0]["answer"] == "met")
+    case.incident |= {"timeline": [fault | {"for": ms(parse_ms(fault["for"]) + limit)}],
+                      "duration": ms(parse_ms(case.incident["duration"]) + limit)}
+    wait, where = model_of(case).longest_wait()
+    if wait.low > limit:
+        yield f"the objective is met, but a later repair gives {where}"
