@@ -10,6 +10,7 @@ import sys
 from laws import (against_trace, client_figures, client_harms, distributions, harmless_faults, judging, one_run,
                   outage_harms, outputs, recomputed_outages, run_length, term_churn, two_runs)
 from laws import against_twin
+from laws import bystanders, like_clusters, limits, notation, recounts, sweeps, windows
 from laws.runner import main
 
 if __name__ == "__main__":
