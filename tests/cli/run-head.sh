@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 holds "every head states the deciding measure once" \
-    python3 -B tests/drawn/head_law.py "$program" "$folder" "$(few_or_all 17 1)" "$(few_or_all 24 100)"
+    python3 -B tests/drawn/head_law.py "$program" "$folder" "$(few_or_all 14 1)" "$(few_or_all 19 100)"
 
 plan quiet '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'
 quiet=$folder/quiet.json

@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 holds "long names of topics change nothing else in the JSON, and no text cuts a name without a mark" \
-    python3 -B tests/drawn/long_names.py "$program" "$folder" "$(few_or_all 10 1)" "$(few_or_all 12 60)" run explain sweep
+    python3 -B tests/drawn/long_names.py "$program" "$folder" "$(few_or_all 9 1)" "$(few_or_all 10 60)"
 
 prefix=production.inventory.public
 plan alike '{"duration": "50s", "cluster": {"raft": {"preset": "kraft"}, "controllers": ["c1"],

@@ -1,5 +1,7 @@
 """Checks that a shortcut in the TCP simulation changes no result.
 
+The subject is the traffic of connections, so the scenarios are not the incidents of incidents.py.
+
 While no fault affects the connections between two nodes, raftsim normally delivers whole messages (the fast path)
 instead of simulating packets (the slow path). A negligible bandwidth limit and duplication rate force the slow path
 everywhere. Random TCP scenarios must give the same mean metrics with and without these settings.

@@ -1,93 +1,66 @@
-"""Checks on random changes that no gate passes a share of failed requests that rose beyond the tolerance.
-
-A rise by over 5 percentage points never exits with 0. A rise by over 5 % of the old share is never a PASS, unless
-it is less than 100 ms of requests. The shares come from separate sweeps. Even seeds have topics.
+"""Checks on random incidents that no gate passes a share of failed requests that rose beyond the tolerance.
 
 usage: failed_requests.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each failure, and keeps its scenario in FOLDER. The last line has the counts."""
-import csv
-import json
+Each incident gets a change that may make its client less patient. The shares come from separate sweeps."""
 import random
-import shutil
-import subprocess
 import sys
-from collections import Counter
-from pathlib import Path
+from collections.abc import Iterator
 from statistics import mean
-from typing import Any
+
+from incident_edits import LOST_NODE, small_incident
+from laws.case import Case, require
+from laws.reading import cell
+from laws.runner import law, main
+from scenario_facts import Json, parse_ms, workload
 
 TOLERANCE = 0.05
-DURATION_S = 20
-Case = tuple[dict[str, Any], str]  # a scenario, and a change for --set
+NEGLIGIBLE_MS = 100
+ROUNDING = 1e-6  # Baselines round shares to a millionth.
+SEEDS = range(1, 13)
 
 
-def raft_case(chance: random.Random) -> Case:
-    client = {"propose": {"every": "250ms", "from": "4s", "ask": chance.choice(["leader", "any", "same"])},
-              "timeout": chance.choice(["2s", "5s", "10s"]), "reconnect": "0s"}
-    changes = [f"clients[0].timeout={chance.randint(100, 1000)}ms"] * 3 + [
-        "clients[0].propose.ask=any", "clients[0].reconnect=null", "cluster.nodes=7"]
+def raft_changes(chance: random.Random, scenario: Json) -> list[str]:
+    """Makes the client wait for replies, and returns changes for --set."""
+    client = scenario["clients"][0]
+    client.setdefault("timeout", "5000ms")
+    client["reconnect"] = "0ms"
+    changes = [f"clients[0].timeout={chance.randint(100, 900)}ms"] * 3 + ["clients[0].propose.ask=any", "clients[0].reconnect=null"]
     if chance.random() < 0.75:
         client["retry_after"] = "100ms"
         changes += ["clients[0].retry_after=null", f"clients[0].retries={chance.randint(1, 4)}"]
-    preset = chance.choice(["etcd-3.6", "nomad", "raft-rs-0.7"])
-    return {"cluster": {"nodes": chance.choice([3, 5]), "raft": {"preset": preset}},
-            "clients": [client]}, chance.choice(changes)
+    return changes
 
 
-def kafka_case(chance: random.Random) -> Case:
-    producer = {"topic": "t", "every": "500ms", "from": "5s", "timeout": "500ms",
-                "give_up": chance.choice(["2s", "4s", "30s"])}
-    changes = [f"clients[0].produce.give_up={chance.randint(600, 4000)}ms"] * 2 + [
-        "clients[0].produce.timeout=1500ms", "topics[0].min_insync_replicas=3"]
-    return {"cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}},
-            "topics": [{"name": "t", "partitions": chance.randint(1, 3), "replication_factor": 3,
-                        "min_insync_replicas": 2}],
-            "clients": [{"produce": producer}]}, chance.choice(changes)
+def kafka_changes(chance: random.Random, scenario: Json) -> list[str]:
+    """Makes the producer give up on records, and returns changes for --set."""
+    workload(scenario).update(timeout="500ms", give_up=chance.choice(["2s", "4s", "30s"]))
+    return [f"clients[0].produce.give_up={chance.randint(600, 4000)}ms"] * 2 + [
+        "clients[0].produce.timeout=1500ms", f"topics[0].min_insync_replicas={scenario['topics'][0]['replication_factor']}"]
 
 
-def raftsim(*words: str) -> subprocess.CompletedProcess[str]:
-    ran = subprocess.run([sys.argv[1], *words, "--seeds", "1..20", "--jobs", "1"],
-                         capture_output=True, text=True, check=False)
-    assert ran.returncode in (0, 1, 3, 4, 6), (words, ran.stderr)
-    return ran
+def failed_share(case: Case, scenario: Json, *flags: str) -> float:
+    return mean(cell(row, "client.failed_share") for row in case.sweep("s", scenario, SEEDS, *flags))
 
 
-def failed_share(*words: str) -> float:
-    rows = csv.DictReader(raftsim("sweep", *words, "--format", "csv").stdout.splitlines())
-    return mean(float(row["client.failed_share"]) for row in rows)
+@law("Raft", "Kafka")
+def gate_stops_more_failed_requests(case: Case) -> Iterator[str]:
+    """A rise by over 5 percentage points never exits with 0. A rise by over 5 % of the old share is never a PASS, unless
+    it is less than 100 ms of requests."""
+    scenario: Json = small_incident(case.seed, LOST_NODE) | {"seed": SEEDS[0]}
+    scenario["timeline"][0]["node"] = "partition-leader:t/0" if case.has_topics else "leader"
+    change = case.chance.choice((kafka_changes if case.has_topics else raft_changes)(case.chance, scenario))
+    before, after = failed_share(case, scenario), failed_share(case, scenario, "--set", change)
+    rise = after - before - ROUNDING
+    require(rise > max(TOLERANCE * before, NEGLIGIBLE_MS / parse_ms(scenario["duration"])))
+    gate = case.chance.choice([["compare", "--strict"], ["baseline", "check"], ["test"]])
+    case.count(gate[0], scenario)
+    runs = ["--seeds", f"{SEEDS[0]}..{SEEDS[-1]}", "--jobs", "1"]
+    if gate[0] != "compare":
+        case.command("baseline", "save", "s.json", *runs)
+    output = case.command(*gate, "s.json", "--set", change, *runs)
+    if case.last_status == 0 and (rise > TOLERANCE or not output.startswith("WARN")):
+        yield f"{' '.join(gate)} --set '{change}' passes a rise from {before:.1%} to {after:.1%}"
 
 
-def check_seed(seed: int) -> str:
-    """Tests one change, and returns "no rise", "held" or "wrong"."""
-    chance = random.Random(seed)
-    scenario, change = (raft_case if seed % 2 else kafka_case)(chance)
-    leader = "leader" if seed % 2 else "partition-leader:t/0"
-    fault = {"at": {"uniform": ["7s", "8s"]}, "do": chance.choice(["crash", "pause", "isolate"]),
-             "node": chance.choice([leader, leader, "random"]), "for": f"{chance.randint(2, 7)}s"}
-    scenario.update(duration=f"{DURATION_S}s", network={"latency": "1ms", "transport": "tcp"}, timeline=[fault])
-    folder = Path(sys.argv[2], str(seed))
-    folder.mkdir(parents=True, exist_ok=True)
-    file = str(folder / "a.json")
-    Path(file).write_text(json.dumps(scenario))
-    before, after = failed_share(file), failed_share(file, "--set", change)
-    rise = after - before - 1e-6  # baselines round shares to a millionth
-    rose = rise > max(TOLERANCE * before, 0.1 / DURATION_S)
-    if rose:
-        gate = chance.choice([["compare", "--strict"], ["baseline", "check"], ["test"]])
-        if gate[0] != "compare":
-            raftsim("baseline", "save", file)
-        ran = raftsim(*gate, file, "--set", change)
-        if ran.returncode == 0 and (rise > TOLERANCE or not ran.stdout.startswith("WARN")):
-            print(f"{' '.join(gate)} {file} --set '{change}' passes a rise from {before:.1%} to {after:.1%}")
-            return "wrong"
-    shutil.rmtree(folder)
-    return "held" if rose else "no rise"
-
-
-def main() -> None:
-    counts = Counter(check_seed(seed) for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1))
-    print(dict(counts))
-    sys.exit(bool(counts["wrong"]) or not counts["held"])
-
-
-main()
+if __name__ == "__main__":
+    sys.exit(main(__doc__))

@@ -3,7 +3,6 @@
 usage: gate_edits.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LIBRARY]
 Each incident gets a baseline, and then a doubled timeout: Raft's election timeout, or Kafka's session timeout.
 With LIBRARY, a build of examples/own-raft/minimal.c, some incidents run on that library."""
-import copy
 import json
 import re
 import shutil
@@ -11,21 +10,14 @@ import sys
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from laws.case import Case, CommandFailed, require
+from commands import exit_status
+from incident_edits import with_scaled_timeout
+from laws.case import Case, require
 from laws.runner import law, main
-from scenario_facts import Json, election_timeout_ms, has_topics, ms, parse_ms
+from scenario_facts import Json, ms, parse_ms
 
 SEEDS = "1..12"  # The sign test needs 10.
 LIBRARY = sys.argv.pop(5) if len(sys.argv) > 5 else ""
-
-
-def doubled_timeout(scenario: Json) -> Json:
-    changed = copy.deepcopy(scenario)
-    if has_topics(scenario):
-        return changed | {"elector": {"timeout": "18s"}}
-    raft, longest = changed["cluster"]["raft"], election_timeout_ms(scenario)
-    raft["election_timeout"] = [ms(longest), ms(2 * longest)]
-    return changed
 
 
 def in_microseconds(value: Any) -> Any:
@@ -46,17 +38,6 @@ EDITS: dict[str, Callable[[Json], Json]] = {
 }
 
 
-def status(case: Case, *words: str) -> int:
-    """Returns the exit status, which is 2 if raftsim refuses the command."""
-    try:
-        case.command(*words, "--jobs", "1")
-    except CommandFailed as error:
-        if "exited with 2:" not in str(error):
-            raise
-        return 2
-    return case.last_status
-
-
 @law("Raft", "Kafka", "longer duration")
 def harmless_edit_hides_no_regression(case: Case) -> Iterator[str]:
     """If `test` exits with 1, it still does after a harmless edit in the same commit."""
@@ -65,14 +46,14 @@ def harmless_edit_hides_no_regression(case: Case) -> Iterator[str]:
     if LIBRARY and not case.has_topics and case.seed % 3 == 0:
         code = ["--backend", str(shutil.copy(LIBRARY, case.folder.resolve() / "libmine.so"))]
     file = case.save("s", scenario)
-    require(status(case, "baseline", "save", file, *code) == 0)
-    slower = doubled_timeout(scenario)
-    require(status(case, "test", case.save("s", slower), *code) == 1)
+    require(exit_status(case, "baseline", "save", file, *code) == 0)
+    slower = with_scaled_timeout(scenario, 2)
+    require(exit_status(case, "test", case.save("s", slower), *code) == 1)
     names = ["longer duration", case.chance.choice([name for name in EDITS if name != "longer duration"])]
     case.count("regression", scenario)
     case.counts.update(names + ["other path"] * bool(code))
     for name in names:
-        got = status(case, "test", case.save("s", EDITS[name](slower)), *code[:1], *["./libmine.so"] * bool(code))
+        got = exit_status(case, "test", case.save("s", EDITS[name](slower)), *code[:1], *["./libmine.so"] * bool(code))
         if got != 1:
             yield f"after the edit '{name}', test exits with {got}"
 

@@ -42,7 +42,9 @@ def is_right(program: Path, case: Listed) -> bool:
                          capture_output=True, text=True, check=False)
     if ran.returncode not in VERDICTS:
         raise ValueError(f"raftsim exited with {ran.returncode}: {ran.stderr}")
-    judged = subprocess.run(["jq", "--argjson", "status", str(ran.returncode), f"def harms: [.harms[].name]; {case.keys['check']}"],
+    as_string = ["--raw-input", "--slurp"] if "text" in flags else []
+    judged = subprocess.run(["jq", *as_string, "--argjson", "status", str(ran.returncode),
+                             f"def harms: [.harms[].name]; {case.keys['check']}"],
                             input=ran.stdout, capture_output=True, text=True, check=False)
     if judged.stdout.strip() not in ("true", "false"):
         raise ValueError(f"the check is neither true nor false: {judged.stdout}{judged.stderr}")

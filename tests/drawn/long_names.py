@@ -1,21 +1,21 @@
 """Checks that long names are never cut, on random scenarios with topics.
 
-usage: long_names.py PROGRAM FOLDER FIRST_SEED LAST_SEED COMMAND...
+usage: long_names.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Each scenario runs twice: with short names of topics, and with the longest names that Kafka allows, which share their
-first 200 characters. The JSON of each COMMAND must differ in nothing but those names. Its text must show each long name
+first 200 characters. The JSON of run, explain and sweep must differ in nothing but those names. Its text must show each long name
 whole, or with a mark where letters are missing.
 
 A group's name picks its coordinator, so both runs use the same long one. They also share long names of the scenario,
-its nodes and its actions. Prints what is wrong, and then exits with status 1."""
+its nodes and its actions."""
 import json
 import random
 import re
-import subprocess
 import sys
-from collections import Counter
-from pathlib import Path
+from collections.abc import Iterator
 
 from incidents import random_incident, with_loose_ends
+from laws.case import Case
+from laws.runner import law, main
 
 PREFIX = ".".join(["production.inventory"] * 10)[:200]
 SHORT = {"t": "qqa", "u": "qqb"}  # No other word of the output contains these.
@@ -23,13 +23,15 @@ LONG = {"t": f"{PREFIX}.orders".ljust(249, "x"), "u": f"{PREFIX}.refunds".ljust(
 GROUP, TITLE, ACTION = (f"{PREFIX}.{kind}".ljust(249, "x") for kind in ("group", "scenario", "action"))
 NODE = "production.inventory.node.{}-00"  # 31 characters, the limit
 FLAGS: dict = {"run": [], "explain": ["--runs", "1", "--jobs", "1"], "sweep": ["--seeds", "1..2", "--jobs", "1"]}
+MUST_APPEAR = {"first topic": LONG["t"], "second topic": LONG["u"], "group": GROUP, "broken rule": "read-never-lost"}
 VARYING = {"elapsed_s"}  # real time
 
 
 def scenario_with_two_topics(seed):
     """Returns a scenario with the topics "t" and "u". Every third one has a bug that breaks a safety rule."""
     scenario, chance = with_loose_ends(random_incident(2 * seed)), random.Random(seed)
-    scenario["topics"].append({"name": "u", "partitions": 1, "replication_factor": chance.choice([1, 2])})
+    if all(topic["name"] != "u" for topic in scenario["topics"]):
+        scenario["topics"].append({"name": "u", "partitions": 1, "replication_factor": chance.choice([1, 2])})
     scenario["clients"].append({"produce": {"topic": "u", "every": "900ms", "from": "4s"}})
     scenario["timeline"].append({"at": "9s", "do": chance.choice(["crash", "wipe"]), "node": "partition-leader:u/0",
                                  "optional": True})
@@ -49,12 +51,9 @@ def with_names(scenario, topics):
     return re.sub(r'(?<=")[bc]\d(?=")', lambda found: NODE.format(found[0]), text).replace('"g"', f'"{GROUP}"')
 
 
-def output_of(command, text, form):
-    (folder / "names.json").write_text(text)
-    ran = subprocess.run([program, command, "names.json", *FLAGS[command], "--format", form], cwd=folder,
-                         capture_output=True, text=True, check=False)
-    assert ran.stdout, ran.stderr
-    return ran.stdout
+def output_of(case: Case, command: str, text: str, form: str) -> str:
+    (case.folder / "names.json").write_text(text)
+    return case.command(command, "names.json", *FLAGS[command], "--format", form)
 
 
 def differences(a, b, path):
@@ -76,7 +75,7 @@ def replaced(text, names):
 
 def cut_names(output, may_shorten):
     """Yields the words that begin like a long name, and are none."""
-    nodes = [NODE.format(f"{kind}{number}") for kind in "bc" for number in "123456"]
+    nodes = [NODE.format(f"{kind}{number}") for kind in "bc" for number in "123456789"]
     output = re.sub(r"\S+\.(?:jsonl|html)", "", output)  # Names of files have at most 100 characters.
     rest = replaced(output, dict.fromkeys([*LONG.values(), GROUP, TITLE, ACTION, *nodes], " "))
     for word in re.findall(r"(?<![\w./~-])prod(?!uc(?:e|ing))[\w.~-]*|[\w.-]*~[\w.~-]*[x0]\b", rest):
@@ -84,23 +83,25 @@ def cut_names(output, may_shorten):
             yield f"a name is cut to {word}"
 
 
-def problems(scenario, command):
+def problems(case, scenario, command):
     short, long = with_names(scenario, SHORT), with_names(scenario, LONG)
-    output = output_of(command, long, "json")
-    seen.update(name for name in (*LONG.values(), GROUP, "read-never-lost") if name in output)
+    output = output_of(case, command, long, "json")
+    case.counts.update(what for what, name in MUST_APPEAR.items() if name in output)
     renamed = replaced(output, {LONG[topic]: SHORT[topic] for topic in LONG})
-    yield from differences(json.loads(output_of(command, short, "json")), json.loads(renamed), "$")
+    yield from differences(json.loads(output_of(case, command, short, "json")), json.loads(renamed), "$")
     yield from cut_names(output, may_shorten=False)
     if command != "sweep":
-        yield from cut_names(output_of(command, long, "text"), may_shorten=True)
+        yield from cut_names(output_of(case, command, long, "text"), may_shorten=True)
 
 
-program, folder = str(Path(sys.argv[1]).resolve()), Path(sys.argv[2])
-folder.mkdir(parents=True, exist_ok=True)
-seen: Counter = Counter()
-wrong = [f"seed {seed}, {command}: {problem}".replace(PREFIX, "PREFIX")
-         for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1) for command in sys.argv[5:]
-         for problem in dict.fromkeys(problems(scenario_with_two_topics(seed), command))]
-if len(seen) < 4:
-    wrong.append("the outputs lack a topic, the group or a broken rule, so they prove too little")
-sys.exit("\n".join(wrong) or None)
+@law(*MUST_APPEAR)
+def long_names_are_never_cut(case: Case) -> Iterator[str]:
+    """Long names of topics change nothing else in the JSON, and the text shows each whole or with a mark."""
+    scenario = scenario_with_two_topics(case.seed)
+    for command in FLAGS:
+        for problem in dict.fromkeys(problems(case, scenario, command)):
+            yield f"{command}: {problem}".replace(PREFIX, "PREFIX")
+
+
+if __name__ == "__main__":
+    sys.exit(main(__doc__))

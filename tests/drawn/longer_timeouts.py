@@ -1,84 +1,41 @@
-"""Checks that longer timeouts never hide a lost quorum or too few replicas. If a run has the harm `not-survived`
-for such a reason, the same run with longer timeouts must not pass without a warning (which raftsim calls green).
+"""Checks on random incidents that longer timeouts never hide a lost quorum or too few replicas.
 
 usage: longer_timeouts.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each violation, and keeps its scenario in FOLDER. The last line has the counts.
-
-Other timeouts may elect another Raft leader, but the fault must be equally serious in both runs. A fault on Raft nodes
-therefore hits either "leader" or at least half of the nodes. All faults begin after the first election."""
-import json
-import random
-import subprocess
+Other timeouts may elect another leader, but the fault must be equally serious in both runs. So each incident has only one
+fault, which hits several nodes and begins after the first election."""
 import sys
-from collections import Counter
-from pathlib import Path
-from typing import Any
+from collections.abc import Iterator
 
-# This maps each preset to the setting that lengthens its election timeout, and the smallest value to test.
-TIMEOUTS = {"etcd-3.4": ("election-timeout", 1000), "etcd-3.6": ("election-timeout", 1000),
-            "k3s": ("election-timeout", 2500), "consul": ("raft_multiplier", 1), "nomad": ("raft_multiplier", 1)}
-NODE_FAULTS = ["crash", "stop", "pause", "isolate", "disk-stall"]
+from incident_edits import small_incident, with_scaled_timeout
+from incidents import with_calm_end
+from laws.case import Case, require
+from laws.runner import law, main
+from scenario_facts import controller_names, election_timeout_ms, ms, parse_ms
 
-
-def random_raft_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
-    """Returns a partial Raft scenario, its faults, the name of its timeout setting, and the least value to try for
-    it."""
-    preset, count = chance.choice(list(TIMEOUTS)), chance.choice([2, 3, 3, 4, 5])
-    most = chance.sample([f"n{i + 1}" for i in range(count)], chance.randint((count + 1) // 2, count))
-    faults: Any
-    faults = chance.choice([[{"do": chance.choice(NODE_FAULTS), "node": "leader"}],
-                            [{"do": chance.choice(NODE_FAULTS), "node": node} for node in most],
-                            [{"do": chance.choice(["hold", "drop"]), "kinds": ["append"]}]])
-    plan = {"cluster": {"nodes": count, "raft": {"preset": preset}},
-            "clients": [{"propose": {"every": "250ms"}, "timeout": "2s"}]}
-    return plan, faults, TIMEOUTS[preset][0], TIMEOUTS[preset][1]
+RAFT_KINDS = ("majority", "two-nodes")
+KAFKA_KINDS = (*RAFT_KINDS, "zone", "isolate-zone")
+ELECTED_AFTER = 3  # This many timeouts are enough for the first election.
 
 
-def random_kafka_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
-    """Returns a partial Kafka scenario, its faults, the name of its timeout setting, and the least value to try for
-    it."""
-    brokers, factor = ["b1", "b2", "b3"], chance.randint(1, 3)
-    faults = [{"do": chance.choice(NODE_FAULTS), "node": node} for node in chance.sample(brokers, chance.randint(1, 2))]
-    plan = {"cluster": {"nodes": [*brokers, "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
-            "topics": [{"name": "t", "partitions": 3, "replication_factor": factor,
-                        "min_insync_replicas": chance.randint(1, factor)}],
-            "clients": [{"produce": {"topic": "t", "every": "250ms", "acks": "all", "from": "8s"}}]}
-    return plan, faults, "broker.session.timeout.ms", 6000
-
-
-def run_with_setting(program: str, file: Path, setting: str) -> dict[str, Any]:
-    done = subprocess.run([program, "run", str(file), "--set", setting, "--format", "json"],
-                          capture_output=True, text=True, check=False)
-    assert done.stdout, done.stderr
-    return dict(json.loads(done.stdout))
-
-
-def main(program: str, folder: Path, first: int, last: int) -> int:
-    folder.mkdir(parents=True, exist_ok=True)
-    counts: Counter[str] = Counter()
-    for seed in range(first, last + 1):
-        chance = random.Random(seed)
-        plan, faults, setting, least = chance.choice([random_raft_case, random_raft_case, random_kafka_case])(chance)
-        span_ms = chance.choice([500, 4000, 8000, 20000, 40000])
-        plan |= {"seed": seed, "duration": f"{60000 + span_ms + chance.choice([1000, 40000])}ms",
-                 "network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "2ms"},
-                 "timeline": [{"at": f"{60000 + chance.randrange(500)}ms", "for": f"{span_ms}ms"} | one for one in faults]}
-        file = folder / f"{seed}.json"
-        file.write_text(json.dumps(plan))
-        short, long = (f"{setting}={least * factor}" for factor in sorted(chance.sample([1, 2, 5, 10], 2)))
-        if not any(harm["name"] == "not-survived" and ("quorum" in harm["text"] or "too few" in harm["text"])
-                   for harm in run_with_setting(program, file, short)["harms"]):
-            counts["survived"] += 1
-        elif run_with_setting(program, file, long)["light"] != "green":
-            counts["still harmed"] += 1
-        else:
-            counts["hidden"] += 1
-            print(f"{file}: not survived with {short}, but green with {long}")
-            continue
-        file.unlink()
-    print(dict(counts))
-    return 1 if counts["hidden"] or not counts["still harmed"] or not counts["survived"] else 0
+@law("Raft", "Kafka")
+def longer_timeouts_hide_no_lost_quorum(case: Case) -> Iterator[str]:
+    """If a run did not survive for lack of a quorum or of replicas, it does not pass without a warning with longer timeouts."""
+    chance, factor = case.chance, case.chance.choice([2, 5, 10])
+    scenario = small_incident(case.seed, KAFKA_KINDS if case.has_topics else RAFT_KINDS)
+    fault = scenario["timeline"][0]
+    if not case.has_topics:
+        fault["at"] = ms(parse_ms(fault["at"]) + ELECTED_AFTER * factor * election_timeout_ms(scenario))
+        if fault["node"] == "majority":
+            voters = controller_names(scenario)
+            fault |= {"do": chance.choice(["crash", "stop", "pause", "isolate", "disk-stall"]),
+                      "node": chance.sample(voters, chance.randint((len(voters) + 1) // 2, len(voters)))}
+    scenario = with_calm_end(scenario)
+    require(any(harm["name"] == "not-survived" and ("quorum" in harm["text"] or "too few" in harm["text"])
+                for harm in case.run("short", scenario)["harms"]))
+    case.count(fault["do"], scenario)
+    if case.run("long", with_scaled_timeout(scenario, factor))["light"] == "green":
+        yield f"the fault is not survived, but the run is green with {factor} times the timeout"
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1], Path(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4])))
+    sys.exit(main(__doc__))

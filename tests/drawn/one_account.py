@@ -1,46 +1,23 @@
-"""Checks that all commands agree on which harm is the most serious in a random scenario.
+"""Checks on random incidents that all commands name the same most serious harm, and that no green run ends broken.
 
-Also checks each run that passes without a warning (which raftsim calls green): its trace must not end without a
-working leader, with a leaderless partition, or with a client that was never served.
-
-usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each disagreement, and keeps its scenario in FOLDER. The last line has the counts."""
-import base64
+usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]
+A run is green if it passes without a warning."""
 import html
 import json
-import os
 import re
-import shutil
-import subprocess
 import sys
-import zlib
-from collections import Counter
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
+from collections.abc import Iterator
 
-from generator import Generator
+from commands import json_output
+from incident_edits import small_incident, with_raft
+from incidents import with_loose_ends
+from laws.case import Case, CommandFailed, require
+from laws.reading import page_data
+from laws.runner import law, main
+from scenario_facts import Json, is_rolling
 from trace_reader import find_problems_at_end
 
-EVENTS_MAX = 20000  # Runs with more events are skipped, to save time.
-
-
-class Commands:
-    def __init__(self, program, folder, scenario):
-        self.program, self.folder, self.seed = program, folder, str(scenario["seed"])
-        self.scenario = {key: value for key, value in scenario.items() if key not in ("sweep", "max_events")}
-        folder.mkdir(parents=True, exist_ok=True)
-        (folder / "s.json").write_text(json.dumps(self.scenario))
-
-    def run_text(self, *words):
-        """Runs raftsim and returns its stdout. PATH has no gnuplot, so no charts are drawn."""
-        ran = subprocess.run([self.program, *words], cwd=self.folder, capture_output=True, text=True,
-                             errors="replace", env=os.environ | {"PATH": str(self.folder)}, check=False)
-        self.complaint = ran.stderr
-        return ran.stdout
-
-    def run_json(self, *words):
-        printed = self.run_text(*words, "--format", "json")
-        return json.loads(printed) if printed else None
+HARMS = ("not-survived", "long-outage", "client-outage")
 
 
 def most_serious_harm(tree):
@@ -59,20 +36,20 @@ def extended_scenario(scenario, ran_on_ms):
             "duration": f"{int(duration.removesuffix('ms')) + int(ran_on_ms) + 1}ms"}
 
 
-def problems_at_end(commands, run):
-    """Returns [sentence] for the first problem, such as a missing leader, that the trace shows at the scenario's
-    duration; or []. If raftsim continued the run past its duration, the problem must still be there at the later
-    end."""
-    scenario = commands.scenario
-    if run["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
-        return []  # The scenario's "until" ended the run early.
-    partitions = sum(topic.get("partitions", 1) for topic in scenario.get("topics", []))
-    broken = find_problems_at_end(commands.run_text("run", "s.json", "--format", "trace"), partitions)
+@law("Raft", "Kafka")
+def green_run_ends_working(case: Case) -> Iterator[str]:
+    """The trace of a green run does not end without a working leader, with a leaderless partition, or with a client that
+    was never served. If the run went on past its duration, the problem must still be there at the later end."""
+    scenario = with_loose_ends(case.incident)
+    run = case.run("s", scenario)
+    require(run["light"] == "green")
+    case.count("green", scenario)
+    partitions = sum(topic["partitions"] for topic in scenario.get("topics", []))
+    broken = find_problems_at_end(case.trace("s", scenario), partitions)
     if broken and "ran_on_ms" in run:
-        (commands.folder / "longer.json").write_text(json.dumps(extended_scenario(scenario, run["ran_on_ms"])))
-        still = find_problems_at_end(commands.run_text("run", "longer.json", "--format", "trace"), partitions)
+        still = find_problems_at_end(case.trace("longer", extended_scenario(scenario, run["ran_on_ms"])), partitions)
         broken = [sentence for sentence in broken if sentence in still]
-    return broken[:1]
+    yield from broken
 
 
 def first_harm_named(text, wordings):
@@ -81,84 +58,67 @@ def first_harm_named(text, wordings):
     return found[0][1] if found else None
 
 
-def read_embedded_page_data(page):
-    packed = page.partition('<script type="text/plain" id="data">')[2].partition("</script>")[0]
-    return json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])
+def harmful_incident(case: Case) -> Json:
+    """Returns an incident whose fault is often permanent. Some expect a harm, and some have an unsafe option."""
+    scenario = small_incident(case.seed)
+    if case.chance.random() < 0.6 and not is_rolling(scenario["timeline"][0]):
+        scenario["timeline"][0].pop("for", None)
+    if case.chance.random() < 0.3:
+        scenario["expected_harms"] = [case.chance.choice(HARMS)]
+    return with_raft(scenario, {"persist_after_send": True}) if case.seed % 10 == 9 else scenario
 
 
-def harms_named_by_commands(commands, run, titles):
-    """Runs each command on the scenario's own seed, and yields (command, the most serious harm that it names)."""
-    seeds = ["--seeds", f"{commands.seed}..{commands.seed}", "--jobs", "1"]
-    yield "sweep", most_serious_harm(commands.run_json("sweep", "s.json", *seeds, "--store", "s.db"))
-    yield "merge", most_serious_harm(commands.run_json("merge", "s.db"))
-    yield "explain", most_serious_harm(commands.run_json("explain", "s.json", "--seeds", "1", "--jobs", "1"))
-    yield "compare", most_serious_harm(commands.run_json("compare", "s.json", *seeds, "--set", "description=other"))
-    commands.run_text("report", "s.db", "--out", "report", "--jobs", "1")
-    banner = (commands.folder / "report/index.html").read_text().partition('class="verdict')[2].partition("<h2")[0]
-    yield "report", first_harm_named(html.unescape(banner).lower(),
-                                     {**titles, "the safety rule": "safety", "lost access to acknowledged data": "data-lost"})
-    commands.run_text("plot", "s.json", "--out", "plot")
-    page = next((commands.folder / "plot").glob("*.html")).read_text()
-    yield "plot", most_serious_harm(read_embedded_page_data(page))
-    commands.run_text("test", "s.json", "--jobs", "1", "--junit", "junit.xml")
-    names = re.findall(r'name="(?:expected_)?harm\.([a-z-]+)"', (commands.folder / "junit.xml").read_text())
+def harm_in_report(case: Case) -> str | None:
+    listed = json.loads(case.command("list", "harms", "--format", "json"))
+    titles = {harm[words].lower(): harm["name"] for harm in listed for words in ("title", "predicate")}
+    case.command("report", "s.db", "--out", "report", "--jobs", "1")
+    banner = (case.folder / "report/index.html").read_text().partition('class="verdict')[2].partition("<h2")[0]
+    return first_harm_named(html.unescape(banner).lower(),
+                            {**titles, "the safety rule": "safety", "lost access to acknowledged data": "data-lost"})
+
+
+def harm_of_shrink(case: Case, run: Json) -> str | None:
+    """shrink aims at the most serious harm that the scenario does not expect."""
+    try:
+        shrunk = json_output(case, "shrink", "s.json", "--out", "min.json", "--budget", "20ms")
+        named = shrunk["harm"]
+    except CommandFailed as error:
+        if not (refusal := re.search(r": (\S+) in seed \d+ clears up", str(error))):
+            raise
+        shrunk, named = run, refusal[1]
+    aim = next((harm["name"] for harm in run["harms"] if not harm["expected"]), most_serious_harm(run))
+    return most_serious_harm(shrunk) if named == aim else f"{named}, not {aim}"
+
+
+def harms_named_by_commands(case: Case, run: Json) -> Iterator[tuple[str, str | None]]:
+    """Runs each command on the scenario's own seed, and yields the most serious harm that it names."""
+    seeds = ["--seeds", f"{case.seed}..{case.seed}"]
+    yield "sweep", most_serious_harm(json_output(case, "sweep", "s.json", *seeds, "--store", "s.db"))
+    yield "merge", most_serious_harm(json.loads(case.command("merge", "s.db", "--format", "json")))
+    yield "explain", most_serious_harm(json_output(case, "explain", "s.json", "--seeds", "1"))
+    yield "compare", most_serious_harm(json_output(case, "compare", "s.json", *seeds, "--set", "description=other"))
+    yield "report", harm_in_report(case)
+    yield "plot", most_serious_harm(page_data(case.folder / case.command("plot", "s.json", "--out", "plot").splitlines()[0]))
+    case.command("test", "s.json", *seeds, "--jobs", "1", "--junit", "junit.xml")
+    names = re.findall(r'name="(?:expected_)?harm\.([a-z-]+)"', (case.folder / "junit.xml").read_text())
     yield "test", names[0] if names else None
     if run["light"] == "amber" and run["harms"]:
-        shrunk = commands.run_json("shrink", "s.json", "--out", "min.json", "--budget", "20ms", "--jobs", "1")
-        named = shrunk["harm"] if shrunk else re.findall(r": (\S+) in seed \d+ clears up", commands.complaint)[0]
-        # shrink targets the most serious harm that the scenario does not expect.
-        aim = next((harm["name"] for harm in run["harms"] if not harm["expected"]), most_serious_harm(run))
-        yield "shrink", most_serious_harm(shrunk or run) if named == aim else f"{named}, not {aim}"
-    if run["verdict"] == "pass":
-        commands.run_text("baseline", "save", "s.json", *seeds)
-        checked = commands.run_json("baseline", "check", "s.json", "--jobs", "1")
-        if checked:  # A scenario without an election has no baseline to check.
-            yield "baseline", most_serious_harm(checked["checks"][0])
+        yield "shrink", harm_of_shrink(case, run)
+    if run["verdict"] == "pass" and json_output(case, "baseline", "save", "s.json", *seeds)["saved"]:
+        yield "baseline", most_serious_harm(json_output(case, "baseline", "check", "s.json")["checks"][0])
 
 
-def disagreements(commands, run, titles):
-    """Returns a sentence for each command that names a different most serious harm than `run` does."""
-    return [f"run names {most_serious_harm(run)}, but {command} {harm}"
-            for command, harm in harms_named_by_commands(commands, run, titles) if harm != most_serious_harm(run)]
-
-
-def check_scenario(program, folder, scenario, titles):
-    """Checks that all commands agree on the scenario's most serious harm, and that a run without warnings ends with a
-    working cluster. Returns (label, a sentence per failed check), or None if the scenario is refused or too long. The
-    label, used for counting, is that harm or, without harms, the verdict's colour, such as "green"."""
-    commands = Commands(program, folder, scenario)
-    cut = commands.run_json("run", "s.json", "--max-events", str(EVENTS_MAX))
-    if not cut or "the limit of" in cut.get("why", ""):
-        shutil.rmtree(folder)
-        return None
-    run = commands.run_json("run", "s.json")
-    wrong = disagreements(commands, run, titles)
-    if run["light"] == "green":
-        wrong += [f"green, but {sentence}" for sentence in problems_at_end(commands, run)]
-    if not wrong:
-        shutil.rmtree(folder)
-    return most_serious_harm(run) or run["light"], [f"{folder}/s.json: {sentence}" for sentence in wrong]
-
-
-def main(program, folder, first, last):
-    program = os.path.abspath(program)
-    generator = Generator(program)
-    listed = json.loads(subprocess.check_output([program, "list", "harms", "--format", "json"]))
-    titles = {harm[words]: harm["name"] for harm in listed for words in ("title", "predicate")}
-    kinds: Counter = Counter()
-    failures = 0
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for result in pool.map(lambda seed: check_scenario(program, Path(folder, str(seed)).resolve(),
-                                                           generator.random_scenario(seed), titles),
-                               range(int(first), int(last) + 1)):
-            if result:
-                kinds[result[0]] += 1
-                failures += bool(result[1])
-                for sentence in result[1]:
-                    print(sentence, flush=True)
-    print(f"{failures} wrong of", ", ".join(f"{count} {kind}" for kind, count in kinds.most_common()))
-    return 1 if failures or not kinds["green"] or len(kinds) < 4 else 0
+@law("green", "amber", "red", "several harms", "Raft", "Kafka")
+def commands_name_one_harm(case: Case) -> Iterator[str]:
+    """All commands name the same harm as the most serious one."""
+    scenario = harmful_incident(case)
+    run = case.run("s", scenario)
+    case.count(run["light"], scenario)
+    case.counts["several harms"] += len(run["harms"]) > 1
+    for command, harm in harms_named_by_commands(case, run):
+        if harm != most_serious_harm(run):
+            yield f"run names {most_serious_harm(run)}, but {command} {harm}"
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))
+    sys.exit(main(__doc__))

@@ -1,104 +1,66 @@
-"""Checks that all commands judge a random change of a scenario alike:
-- `compare --strict` and `baseline check` exit with the same status;
-- if `compare` rates the change as better, it rates the reverse change as worse, and the other way round;
-- `compare` rates neither the top fix of `explain` nor the choice of `tune` as worse than leaving the scenario as it is.
+"""Checks that `compare`, `baseline check`, `explain` and `tune` judge a random change of an incident alike.
 
-usage: one_judge.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each failure, and keeps its scenarios in FOLDER. The last line has the counts."""
-import json
-import os
+usage: one_judge.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]"""
 import random
 import shlex
-import shutil
-import subprocess
 import sys
-from collections import Counter
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
+from collections.abc import Iterator
 
-PROGRAM = os.path.abspath(sys.argv[1])
+from commands import json_output, set_flags
+from incident_edits import small_incident, with_raft, with_scaled_timeout
+from laws.case import Case, require
+from laws.runner import law, main
+from scenario_facts import Json
+
 SEEDS = ["--seeds", "1..21"]  # `explain` uses these seeds to judge its advice for seed 1.
-PRESETS = ["etcd-3.4", "etcd-3.6", "nomad", "raft-rs-0.7", "kraft-4.3"]
-FAULTS = [{"do": "crash", "node": "leader"}, {"do": "crash", "node": "leader", "for": "8s"},
-          {"do": "isolate", "node": "leader", "for": "10s"}, {"do": "isolate", "node": "follower", "for": "10s"},
-          {"do": "pause", "node": "leader", "for": "5s"}, {"do": "cut", "to": "leader", "for": "15s"}]
-CHANGES = ["disk.fsync=5ms", "disk.fsync=60ms", "network.loss=0.03", "network.loss=0.2", "network.latency=40ms",
-           "cluster.nodes=7", "cluster.raft.pre_vote=false", "cluster.raft.pre_vote=true",
-           "cluster.raft.check_quorum=false", "cluster.raft.election_ticks=15", "cluster.raft.election_ticks=7"]
+KINDS = ("crash", "stop", "pause", "isolate", "cut", "disk-stall", "controller", "destroy")
 OPPOSITE = {"better": "worse", "worse": "better"}
 
 
-def random_scenario(chance):
-    return {"seed": 1, "duration": "40s",
-            "cluster": {"nodes": chance.choice([3, 5]), "raft": {"preset": chance.choice(PRESETS)}},
-            "network": {"latency": {"lognormal": [chance.choice(["1ms", "10ms", "60ms"]), 0.3]},
-                        "transport": "messages"},
-            "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "500ms"}}],
-            "timeline": [{"at": "15s", **chance.choice(FAULTS)}]}
+def incident_and_change(seed: int) -> tuple[Json, Json]:
+    """Returns an incident, and the same with other hardware or settings."""
+    scenario: Json = small_incident(seed, KINDS) | {"seed": 1}
+    networks: list[Json] = [{"loss": 0.03}, {"loss": 0.2}, {"latency": "40ms"}]
+    return scenario, random.Random(f"change {seed}").choice([
+        *(scenario | {"disk": {"fsync": fsync}} for fsync in ("5ms", "60ms")),
+        *(scenario | {"network": scenario["network"] | keys} for keys in networks),
+        *(with_raft(scenario, {option: False}) for option in ("pre_vote", "check_quorum")),
+        *(with_scaled_timeout(scenario, factor) for factor in (0.7, 1.5, 2))])
 
 
-def run_json(*words):
-    ran = subprocess.run([PROGRAM, *words, "--jobs", "1", "--format", "json"], capture_output=True, check=False)
-    return ran.returncode, json.loads(ran.stdout) if ran.stdout else None
+@law("worse", "same")
+def gates_judge_alike(case: Case) -> Iterator[str]:
+    """`compare --strict` and `baseline check` exit with the same status. If `compare` rates a change as better, it rates
+    the reverse change as worse, and the other way round."""
+    before, after = incident_and_change(case.seed)
+    a, b = case.save("a", before), case.save("b", after)
+    there = json_output(case, "compare", a, "--with", b, "--strict", "--tolerance", "5%", *SEEDS)["verdict"]
+    status = case.last_status
+    case.count(there, before)
+    back = json_output(case, "compare", b, "--with", a, "--tolerance", "5%", *SEEDS)["verdict"]
+    if (there in OPPOSITE or back in OPPOSITE) and OPPOSITE.get(there) != back:
+        yield f"the change is {there}, and the way back is {back}"
+    gated = case.save("gated", before)
+    require(json_output(case, "baseline", "save", gated, *SEEDS)["saved"])
+    json_output(case, "baseline", "check", case.save("gated", after), *SEEDS)
+    if case.last_status != status:
+        yield f"compare exits with {status}, and baseline check with {case.last_status}"
 
 
-def as_set_flags(changes):
-    return [word for change in changes for word in ("--set", change)]
+@law()
+def advice_is_not_worse(case: Case) -> Iterator[str]:
+    """`compare` rates neither the top fix of `explain` nor the choice of `tune` as worse than leaving the scenario as it is."""
+    file = case.save("b", incident_and_change(case.seed)[1])
+    fixes = [set_flags(one["set"]) for one in json_output(case, "explain", file)["advice"] if one["helps"]]
+    tuned = json_output(case, "tune", file, "--budget", "200ms")
+    advised = {"explain": fixes[0] if fixes else [],
+               "tune": shlex.split(tuned["recommended"]["flags"]) if tuned["verdict"] == "change" else []}
+    require(any(advised.values()))
+    for command, flags in advised.items():
+        case.counts[command] += bool(flags)
+        if flags and json_output(case, "compare", file, *flags, *SEEDS)["verdict"] == "worse":
+            yield f"{command} advises {shlex.join(flags)}, which is worse"
 
 
-def with_change(scenario, change):
-    """Returns a copy of the scenario with one change of the form "dotted.path=value" applied."""
-    other = json.loads(json.dumps(scenario))
-    path, value = change.split("=")
-    *parents, key = path.split(".")
-    part = other
-    for name in parents:
-        part = part[name]
-    part[key] = value if value.endswith("ms") else json.loads(value)
-    return other
-
-
-def check_seed(seed):
-    """Tests one random change, and returns its verdict and a list of failures."""
-    chance = random.Random(seed)
-    folder = Path(sys.argv[2], str(seed))
-    folder.mkdir(parents=True, exist_ok=True)
-    a, b = str(folder / "a.json"), str(folder / "b.json")
-    scenario = random_scenario(chance)
-    Path(a).write_text(json.dumps(scenario))
-    status = 2
-    while status == 2:  # Status 2 means that the preset lacks the option, so try another change.
-        change = chance.choice(CHANGES)
-        Path(b).write_text(json.dumps(with_change(scenario, change)))
-        status, there = run_json("compare", a, "--with", b, "--strict", "--tolerance", "5%", *SEEDS)
-    back = run_json("compare", b, "--with", a, "--tolerance", "5%", *SEEDS)[1]["verdict"]
-    wrong = []
-    if (there["verdict"] in OPPOSITE or back in OPPOSITE) and OPPOSITE.get(there["verdict"]) != back:
-        wrong.append(f"{change} is {there['verdict']}, and the way back is {back}")
-    run_json("baseline", "save", a, *SEEDS)
-    gate = run_json("baseline", "check", a, "--set", change, *SEEDS)[0]
-    if gate != status:
-        wrong.append(f"{change}: compare exits with {status}, and baseline check with {gate}")
-    advice = [one["set"] for one in run_json("explain", b)[1]["advice"] if one["helps"]]
-    if advice and run_json("compare", b, *as_set_flags(advice[0]), *SEEDS)[1]["verdict"] == "worse":
-        wrong.append(f"the advice {advice[0]} is worse")
-    tuned = run_json("tune", b, "--budget", "200ms")[1]
-    if tuned["verdict"] == "change":
-        flags = shlex.split(tuned["recommended"]["flags"])
-        if run_json("compare", b, *flags, *SEEDS)[1]["verdict"] == "worse":
-            wrong.append(f"tune's choice {flags} is worse")
-    if not wrong:
-        shutil.rmtree(folder)
-    return there["verdict"], [f"{folder}: {one}" for one in wrong]
-
-
-def main():
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = list(pool.map(check_seed, range(int(sys.argv[3]), int(sys.argv[4]) + 1)))
-    verdicts = Counter(verdict for verdict, _ in results)
-    wrong = [line for _, lines in results for line in lines]
-    print(*wrong, f"{len(wrong)} wrong of {dict(verdicts)}", sep="\n")
-    sys.exit(bool(wrong) or not verdicts["worse"] or not verdicts["same"])
-
-
-main()
+if __name__ == "__main__":
+    sys.exit(main(__doc__))

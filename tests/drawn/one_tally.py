@@ -1,21 +1,19 @@
 """Checks on random scenarios that `sweep`, `test`, `report` and a study of one row tally the same runs alike.
 
 usage: one_tally.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-They must agree in the exit status, and in convergence, term churn and failover. Half the scenarios have topics.
-None has `sweep.expect`, which does not decide a study's status."""
+Even seeds have topics. No scenario has `sweep.expect`, which does not decide a study's status."""
 import json
 import math
 import os
 import random
 import re
-import shutil
 import subprocess
 import sys
-from collections import Counter
 from collections.abc import Iterator
-from pathlib import Path
 
 from incidents import random_incident, with_loose_ends
+from laws.case import Case
+from laws.runner import law, main
 from scenario_facts import Json, ordinary_failover_ms
 
 RESULT_LINES = re.compile(r"^(?:Convergence|Term churn|Failover)  .*(?:\n {8}.*)*", re.MULTILINE)
@@ -42,25 +40,30 @@ def is_among(figure: float, results: object) -> bool:
     return isinstance(results, (int, float)) and math.isclose(figure, results)
 
 
-def disagreements(program: str, folder: Path, counts: Counter[str]) -> Iterator[str]:
+@law("status 0", "status 1", "status 6")
+def runs_are_tallied_alike(case: Case) -> Iterator[str]:
+    """`sweep`, `test`, `report` and a study agree in the exit status, and in convergence, term churn and failover."""
+    file = case.save("s", judged_scenario(case.seed))
+
     def run(command: str, *flags: str) -> subprocess.CompletedProcess[str]:
         # PATH is unusable, because gnuplot would take most of the time.
-        return subprocess.run([program, command, "s.json", "--runs", "3", "--jobs", "1", *flags], cwd=folder,
+        return subprocess.run([case.program, command, file, "--runs", "3", "--jobs", "1", *flags], cwd=case.folder,
                               env=os.environ | {"PATH": "/nonexistent"}, capture_output=True, text=True, check=False)
 
     sweep, test = run("sweep", "--format", "json"), run("test", "--format", "json")
     report, study = run("report", "--out", "report"), run("report", "--out", "study", "--matrix", "name=law")
     statuses = [ran.returncode for ran in (sweep, test, report, study)]
-    counts[f"status {sweep.returncode}"] += 1
+    case.counts[f"status {sweep.returncode}"] += 1
     if len(set(statuses)) > 1 or not sweep.stdout:
         yield f"sweep, test, report and the study exit with {statuses} {sweep.stderr.strip()}"
+        return
     lines = RESULT_LINES.findall(report.stderr)
     if len(lines) < 3 or lines != RESULT_LINES.findall(run("sweep").stdout):
         yield "sweep and report print different results"
     swept = json.loads(sweep.stdout)
     results = swept["results"]
     tested = json.loads(test.stdout)["rows"][0]
-    studied = json.loads((folder / "study/results.json").read_text())["rows"][0]
+    studied = json.loads((case.folder / "study/results.json").read_text())["rows"][0]
     for name in ("convergence", "term_churn", "failover", "convergence_ms", "failover_ms"):
         if tested.get(name) != studied.get(name):
             yield f"{name} is {tested.get(name)} in test, but {studied.get(name)} in the study"
@@ -74,24 +77,5 @@ def disagreements(program: str, folder: Path, counts: Counter[str]) -> Iterator[
             yield f"the sweep has no {name} of {figure}"
 
 
-def main() -> int:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    counts = Counter({"failed seeds": 0})
-    for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
-        folder = Path(sys.argv[2]) / f"tally-{seed}"
-        shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir(parents=True)
-        (folder / "s.json").write_text(json.dumps(judged_scenario(seed)))
-        if violation := next(disagreements(os.path.abspath(sys.argv[1]), folder, counts), None):
-            print(f"seed {seed}: {violation} (see {folder})", flush=True)
-            counts["failed seeds"] += 1
-        else:
-            shutil.rmtree(folder)
-    untested = [status for status in ("status 0", "status 1", "status 6") if not counts[status]]
-    print(f"{dict(counts)}; never occurred: {untested}")
-    return 1 if counts["failed seeds"] or untested else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(__doc__))

@@ -1,5 +1,7 @@
 """Checks properties of the three results that a run prints (convergence, term churn and failover) in random scenarios.
 
+The scenarios come from generator.py, because incidents have no unsafe options, and only Kafka's elector.
+
 usage: results.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints "ok" or "not ok" and a test name for each property. Below "not ok", lists the seeds that violate the property."""
 import csv

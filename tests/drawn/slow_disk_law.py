@@ -1,4 +1,4 @@
-"""Checks on random Raft clusters that a slow disk is judged alike as hardware and as a fault.
+"""Checks on the Raft clusters of random incidents that a slow disk is judged alike as hardware and as a fault.
 
 usage: slow_disk_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Each cluster's disk is written as `disk.fsync`, as a `disk-slow` fault that lasts for the whole run, and as that fault in
@@ -9,15 +9,13 @@ import sys
 from collections import Counter
 from collections.abc import Iterator
 
+from incident_edits import raft_seed, small_incident
 from laws.case import Case
 from laws.runner import law, main
-from scenario_facts import Json
+from scenario_facts import Json, election_timeout_ms, ms, workload
 
 RUNS = 10
 HARMS = ("term-churn", "backlog")
-# The upper end of each preset's election timeout, in ms.
-TIMEOUTS = {"etcd-3.4": 1900, "etcd-3.5": 1900, "etcd-3.6": 1900, "raft-rs-0.7": 1900, "cowsql": 2000, "nomad": 2000,
-            "openshift-slower": 4500, "k3s": 9500, "consul": 10000}
 
 
 def random_disk(chance: random.Random, timeout_ms: int, stalls: bool) -> Json:
@@ -39,15 +37,14 @@ def in_pieces(chance: random.Random, fault: Json, duration_ms: int) -> Json:
 
 def all_forms(case: Case) -> dict[str, Json]:
     chance, stalls = case.chance, case.seed % 2 == 1
-    preset = chance.choice(list(TIMEOUTS))
-    timeout_ms = TIMEOUTS[preset]
+    common = small_incident(raft_seed(case.seed), ["crash"])
+    timeout_ms = election_timeout_ms(common)
     fsync = random_disk(chance, timeout_ms, stalls)
     duration_ms = timeout_ms * (chance.randint(60, 100) if stalls else chance.randint(12, 25))
-    common = {"duration": f"{duration_ms}ms",
-              "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": preset}},
-              "network": {"transport": "tcp", "rtt": {"lognormal": [f"{chance.randint(1, 20)}ms", 0.3]}},
-              "clients": [{"propose": {"every": f"{timeout_ms // chance.randint(3, 8)}ms"},
-                           "timeout": chance.choice(["5s", "10s"])}]}
+    del common["disk"]
+    common["duration"] = ms(duration_ms)
+    common["clients"][0]["timeout"] = chance.choice(["5s", "10s"])
+    workload(common)["every"] = ms(timeout_ms / chance.randint(3, 8))
     flaps = [{"at": "0s", "do": "flap", "node": "n3", "down": "20ms", "up": f"{timeout_ms}ms"}] if case.seed % 4 == 1 else []
     fault = {"do": "disk-slow", "node": "all", "fsync": fsync}
     pieces = in_pieces(chance, fault, duration_ms)

@@ -1,14 +1,13 @@
 """Checks that the story of `explain` covers its subject's interval, client and partition, on random incidents.
 
-usage: story_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-The scenarios that break the law stay in FOLDER. Also fails if fewer than a third of the incidents have such an interval."""
-import json
+usage: story_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED"""
 import re
-import subprocess
 import sys
-from pathlib import Path
-from typing import Iterator
+from collections.abc import Iterator
 
+from commands import json_output
+from laws.case import Case, require
+from laws.runner import law, main
 from objective_incidents import objective_incident
 from scenario_facts import Json
 
@@ -42,24 +41,15 @@ def breaches(explained: Json) -> Iterator[str]:
         yield "the summary does not date the story"
 
 
-def main(program: str, folder: Path, seeds: range) -> int:
-    checked = broken = 0
-    for seed in seeds:
-        path = folder / f"story-{seed}.json"
-        path.write_text(json.dumps(objective_incident(seed)))
-        explained = json.loads(subprocess.check_output([program, "explain", path, "--format", "json", "--runs", "1", "--jobs", "1"]))
-        found: list[str] = []
-        if explained["subject"] and explained["subject"]["from_ms"] is not None:
-            checked += 1
-            found = list(breaches(explained))
-        for breach in found:
-            print(f"{path}: {breach}: {explained['subject']}, {explained['story']}", flush=True)
-        broken += bool(found)
-        if not found:
-            path.unlink()
-    print(f"{checked} of {len(seeds)} incidents have a subject with an interval; the story misses it in {broken}")
-    return int(broken > 0 or 3 * checked < len(seeds))
+@law("Raft", "Kafka")
+def story_covers_subject(case: Case) -> Iterator[str]:
+    """If the subject of `explain` has an interval, the story covers it, and is about the same client and partition."""
+    scenario = objective_incident(case.seed)
+    explained = json_output(case, "explain", case.save("incident", scenario), "--runs", "1")
+    require(explained["subject"] and explained["subject"]["from_ms"] is not None)
+    case.count(explained["subject"]["kind"], scenario)
+    yield from breaches(explained)
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1], Path(sys.argv[2]), range(int(sys.argv[3]), int(sys.argv[4]) + 1)))
+    sys.exit(main(__doc__))

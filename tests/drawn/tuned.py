@@ -1,6 +1,8 @@
 """Checks the election timeout that `tune` recommends for a random scenario. The timeout must not be too short for the
 scenario's delays, and must add no harm on seeds that `tune` did not use.
 
+The subject is hardware with rare delays of known sizes, which incidents.py does not draw.
+
 usage: tuned.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 The shortest acceptable timeout is calculated here from the scenario. Prints each violation, and keeps its scenario in
 FOLDER. The last line has the counts."""

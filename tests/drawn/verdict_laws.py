@@ -1,18 +1,14 @@
 """Checks that every judging command begins with one verdict and its reason, and gives the same ones in every format.
 
 usage: verdict_laws.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each violation, and keeps its files in FOLDER. The last lines list the words that each command reached.
-Consecutive seeds go through SITUATIONS and TIMEOUTS, so eight seeds reach every word."""
+Consecutive seeds go through SITUATIONS and FACTORS. The words that the commands reach are counted."""
 import html
 import json
-import os
-import random
 import re
 import shlex
 import shutil
 import subprocess
 import sys
-from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
@@ -20,11 +16,13 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
-Json = dict[str, Any]
+from incident_edits import LOST_NODE, small_incident, with_raft, with_scaled_timeout
+from laws.case import Case
+from laws.runner import law, main
+from scenario_facts import Json, has_topics
 
-PROGRAM = os.path.abspath(sys.argv[1])
 SITUATIONS = ["healthy", "met", "harm", "missed", "check", "rule", "strict", "open"]
-TIMEOUTS = [1000, 4000, 2000]  # B's election timeout, in ms. A's is the last one.
+FACTORS = [0.5, 2, 1]  # B's timeout is this multiple of A's.
 FAILING_CHECKS = ["leaders.count", "terms.begun"]  # metrics that are never 0
 # The lights that go with each word, and the released "verdict" values that go with some words only.
 LIGHTS = {"PASS": "green", "WARN": "amber", "FAIL": "red", "UNDECIDED": "amber red",
@@ -49,16 +47,14 @@ class Command:
     json_line: str = ""  # for a command without JSON: another one that judges the same runs
 
 
-def random_case(seed: int) -> tuple[Json, str]:
+def incident_in_situation(case: Case) -> tuple[Json, str]:
     """Returns a scenario, and the flags that bring the standard faults into a similar situation."""
-    chance, situation = random.Random(seed), SITUATIONS[seed % len(SITUATIONS)]
-    raft: Json = {"preset": chance.choice(["etcd-3.5", "etcd-3.6"]), "election_ticks": TIMEOUTS[-1] // 100}
-    fault = {"at": "9s", "do": chance.choice(["crash", "isolate", "pause"]), "node": "leader"}
-    scenario: Json = {"name": "case", "seed": 1, "duration": "20s", "timeline": [fault], "sweep": {"seeds": "1..16"},
-                      "cluster": {"nodes": chance.choice([3, 5]), "raft": raft},
-                      "network": {"latency": {"lognormal": [chance.choice(["1ms", "10ms"]), 0.3]}},
-                      "disk": {"fsync": {"uniform": ["1ms", "4ms"]}}}
-    flags = f"--preset {raft['preset']} --nodes 3 --only crash"
+    chance = case.chance
+    situation = SITUATIONS[(case.seed + case.seed // len(SITUATIONS)) % len(SITUATIONS)]  # Each comes to odd and even seeds.
+    scenario: Json = with_scaled_timeout(small_incident(case.seed, LOST_NODE), 1) | {"seed": 1, "sweep": {"seeds": "1..10"}}
+    fault = scenario["timeline"][0]
+    fault["node"] = "partition-leader:t/0" if case.has_topics else "leader"
+    flags = f"--preset {chance.choice(['etcd-3.5', 'etcd-3.6'])} --nodes 3 --only crash"
     metric, bystander = chance.sample(["failover_ms", "convergence_ms", "outage.longest_ms"], 2)
     if situation in ("met", "missed", "open"):
         name = "failover.total_ms.p99" if situation == "open" else metric
@@ -68,17 +64,26 @@ def random_case(seed: int) -> tuple[Json, str]:
     elif situation == "check":
         scenario["expect"] = {"campaigns": ">= 1", chance.choice(FAILING_CHECKS): "== 0"}
     elif situation == "rule":
-        raft["persist_after_send"] = True
+        scenario = with_raft(scenario, {"persist_after_send": True})
         flags += " --set cluster.raft.persist_after_send=true"
     elif situation in ("harm", "strict"):
-        fault.update({"do": "crash", "node": "all"})
+        scenario["timeline"] = [{"at": fault["at"], "do": "crash", "node": "all"}]
         scenario["strict"] = situation == "strict"
         flags = "--preset etcd-3.4 --nodes 3 --only rejoin" + " --strict" * (situation == "strict")
     return scenario, flags
 
 
-def commands(cluster: str, timeout: int) -> list[Command]:
-    change, ticks = f"--set cluster.raft.election_ticks={timeout // 100}", "cluster.raft.election_ticks=20,40"
+def timeout_setting(scenario: Json, *factors: float) -> str:
+    """Returns a word for --set, or for --matrix if there are several factors."""
+    scaled = [with_scaled_timeout(scenario, factor) for factor in factors]
+    if has_topics(scenario):
+        return "elector.timeout=" + ",".join(one["elector"]["timeout"] for one in scaled)
+    ranges = (json.dumps(one["cluster"]["raft"]["election_timeout"]) for one in scaled)
+    return shlex.quote("cluster.raft.election_timeout=" + ",".join(ranges))
+
+
+def commands(scenario: Json, cluster: str, factor: float) -> list[Command]:
+    change, timeouts = f"--set {timeout_setting(scenario, factor)}", timeout_setting(scenario, 1, 2)
     return [
         Command("run", "run a.json"),
         Command("sweep", "sweep a.json --jobs 1 --store runs.db"),
@@ -90,17 +95,17 @@ def commands(cluster: str, timeout: int) -> list[Command]:
         Command("compare --strict", f"compare a.json {change} --strict --jobs 1", MARKDOWN + PAGE),
         Command("compare --preset", f"compare {cluster} --settings a.yaml --settings b.yaml --runs 8 --jobs 1",
                 MARKDOWN + JUNIT + PAGE),
-        Command("study", f"compare a.json --matrix {ticks} --runs 10 --jobs 1", MARKDOWN + PAGE, is_gate=False),
-        Command("study --strict", f"compare a.json --matrix {ticks} --runs 10 --strict --jobs 1"),
+        Command("study", f"compare a.json --matrix {timeouts} --runs 10 --jobs 1", MARKDOWN + PAGE, is_gate=False),
+        Command("study --strict", f"compare a.json --matrix {timeouts} --runs 10 --strict --jobs 1"),
         Command("baseline check", f"baseline check a.json {change} --jobs 1"),
         Command("tune", "tune a.json --runs 5 --budget 1ms --stall 2s --jobs 1"),
         Command("explore", "explore a.json --runs 2 --jobs 1"),
     ]
 
 
-def call(line: str, folder: Path) -> subprocess.CompletedProcess[str]:
+def call(program: str, line: str, folder: Path) -> subprocess.CompletedProcess[str]:
     """PATH is unusable, because gnuplot would take most of the time."""
-    return subprocess.run([PROGRAM, *shlex.split(line)], cwd=folder, capture_output=True, text=True, check=False,
+    return subprocess.run([program, *shlex.split(line)], cwd=folder, capture_output=True, text=True, check=False,
                           env={"PATH": "/nonexistent"})
 
 
@@ -132,15 +137,16 @@ def members(value: Any, key: str) -> Iterator[Any]:
 
 
 @cache
-def harm_texts() -> dict[str, list[list[str]]]:
+def harm_texts(program: str) -> dict[str, list[list[str]]]:
     """Returns the ways to name each harm, the most serious harm first."""
     texts = {harm["name"]: [[harm["title"]], [harm["predicate"]]]
-             for harm in json.loads(call("list harms --format json", Path()).stdout)}
+             for harm in json.loads(call(program, "list harms --format json", Path()).stdout)}
     texts["no-leader"].append(["no working leader for the last"])  # A single run gives the time.
+    texts["data-lost"] += [["only on", "never return"], ["only on", "stay down"]]  # The data may still exist.
     return texts
 
 
-def possible_reasons(result: Json, word: str, status: int) -> list[list[str]]:
+def possible_reasons(program: str, result: Json, word: str, status: int) -> list[list[str]]:
     """Returns what the JSON shows can have decided. The reason must contain all the texts of one item."""
     def objectives(answer: str) -> list[list[str]]:
         return [[each["name"], each["limit_text"]] + [each["value_text"]] * (answer == "missed")
@@ -155,7 +161,7 @@ def possible_reasons(result: Json, word: str, status: int) -> list[list[str]]:
     if status == 3:
         return [[rule] for rule in members(result, "rule")]
     found = {harm["name"] for harm in members(result, "harms")}
-    harms: list[list[str]] = next((texts for name, texts in harm_texts().items() if name in found), [])
+    harms: list[list[str]] = next((texts for name, texts in harm_texts(program).items() if name in found), [])
     checks = [[check["metric"], check["want"]] for check in members(result, "expectations") if not check["held"]]
     # The JSON of many runs shows that a check failed, but has no field for its name.
     if any(members(result, "missed")) or {"expectation", "expectation missed"} & set(members(result, "verdict")):
@@ -171,7 +177,7 @@ def possible_reasons(result: Json, word: str, status: int) -> list[list[str]]:
     return objectives("undecided") if status == 6 else []
 
 
-def check_json(result: Json, verdict: str, status: int) -> Iterator[str]:
+def check_json(program: str, result: Json, verdict: str, status: int) -> Iterator[str]:
     word, _, reason = verdict.partition(" ")
     judgement = result.get("judgement", {})
     # The head moves further findings below the verdict, but the JSON has them in its reason.
@@ -188,7 +194,7 @@ def check_json(result: Json, verdict: str, status: int) -> Iterator[str]:
     words = GATE_WORDS if status or word in ("PASS", "WARN") else COMPARISON_WORDS
     if word not in words.get(released.get("verdict"), word):
         yield f"the JSON's verdict is {released['verdict']}"
-    reasons = possible_reasons(result, word, status)
+    reasons = possible_reasons(program, result, word, status)
     if reasons and not any(all(text.lower() in judgement["reason"].lower() for text in texts) for texts in reasons):
         yield f"the reason names none of {reasons}"
 
@@ -220,7 +226,7 @@ def check_junit(text: str, verdict: str) -> Iterator[str]:
         yield f"JUnit's messages are {messages}"
 
 
-def check_command(command: Command, ran: subprocess.CompletedProcess[str], folder: Path) -> Iterator[str]:
+def check_command(case: Case, command: Command, ran: subprocess.CompletedProcess[str]) -> Iterator[str]:
     verdict = first_paragraph(ran.stdout)
     word, _, reason = verdict.partition(" ")
     if not reason:
@@ -229,56 +235,38 @@ def check_command(command: Command, ran: subprocess.CompletedProcess[str], folde
     if word not in allowed_words(ran.returncode, command.is_gate):
         yield "the first word does not go with the exit status"
     yield from check_wording("the output", ran.stdout)
-    as_json = call(f"{command.json_line or command.line} --format json", folder)
+    as_json = call(case.program, f"{command.json_line or command.line} --format json", case.folder)
     if as_json.returncode != ran.returncode:
         yield f"with JSON, the exit status is {as_json.returncode}"
-    yield from check_json(json.loads(as_json.stdout), verdict, ran.returncode)
+    yield from check_json(case.program, json.loads(as_json.stdout), verdict, ran.returncode)
     yield from check_wording("the JSON", as_json.stdout)
     for flag, name, check in ((MARKDOWN, "out.md", check_markdown), (JUNIT, "out.xml", check_junit),
                               (PAGE, "out/index.html", check_page)):
         if flag in command.files:
-            text = (folder / name).read_text()
-            (folder / name).unlink()
+            text = (case.folder / name).read_text()
+            (case.folder / name).unlink()
             yield from check(text, verdict)
             yield from check_wording(name, re.sub(r' type="[^"]*"', "", text))  # JUnit's types are released
 
 
-def check_seed(seed: int, folder: Path, reached: dict[str, set[str]]) -> int:
-    """Adds each command's word to `reached`, and returns the number of violations."""
-    (scenario, cluster), timeout = random_case(seed), TIMEOUTS[seed % len(TIMEOUTS)]
-    (folder / "a.yaml").write_text(f"election-timeout: {TIMEOUTS[-1]}\n")
-    (folder / "b.yaml").write_text(f"election-timeout: {timeout}\n")
-    (folder / "a.json").write_text(json.dumps(scenario))
-    call("baseline save a.json --jobs 1 --set cluster.raft.persist_after_send=false --set expect={}", folder)
-    count = 0
-    for command in commands(cluster, timeout):
-        shutil.rmtree(folder / "out", ignore_errors=True)
-        ran = call(command.line + command.files, folder)
+@law(*LIGHTS, "Raft", "Kafka")
+def verdict_comes_first_in_all_formats(case: Case) -> Iterator[str]:
+    """Every judgement begins with a verdict and its reason, which agree with the exit status and with all formats."""
+    (scenario, cluster), factor = incident_in_situation(case), FACTORS[case.seed % len(FACTORS)]
+    case.counts["Kafka" if case.has_topics else "Raft"] += 1
+    (case.folder / "a.yaml").write_text("election-timeout: 2000\n")
+    (case.folder / "b.yaml").write_text(f"election-timeout: {2000 * factor:.0f}\n")
+    case.command("baseline", "save", case.save("a", scenario), "--jobs", "1",
+                 "--set", "cluster.raft.persist_after_send=false", "--set", "expect={}")
+    for command in commands(scenario, cluster, factor):
+        shutil.rmtree(case.folder / "out", ignore_errors=True)
+        ran = call(case.program, command.line + command.files, case.folder)
         if command.name == "report":  # Its standard output is only the page's path, which scripts read.
             ran.stdout = ran.stderr
-        reached[command.name].update(ran.stdout.split()[:1])
-        if wrong := list(check_command(command, ran, folder)):
-            print(f"{folder}: {command.line}", f"exit status {ran.returncode}: {first_paragraph(ran.stdout)}", *wrong,
-                  sep="\n    ", flush=True)
-        count += len(wrong)
-    return count
+        case.counts.update(ran.stdout.split()[:1])
+        for wrong in check_command(case, command, ran):
+            yield f"`{command.line}` exits with {ran.returncode} and says '{first_paragraph(ran.stdout)}', but {wrong}"
 
 
-def main() -> None:
-    reached: dict[str, set[str]] = defaultdict(set)
-    violations = 0
-    for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
-        folder = Path(sys.argv[2], str(seed))
-        folder.mkdir(parents=True)
-        count = check_seed(seed, folder, reached)
-        violations += count
-        if not count:
-            shutil.rmtree(folder)
-    for name, words in reached.items():
-        print(f"{name}:", *sorted(words))
-    missing = set(LIGHTS).difference(*reached.values())
-    print(f"{violations} violations; words never reached: {sorted(missing)}")
-    sys.exit(bool(violations or missing))
-
-
-main()
+if __name__ == "__main__":
+    sys.exit(main(__doc__))

@@ -1,5 +1,7 @@
 """Checks that a clearly worse disk, link or host never gets a shorter timeout from `tune`.
 
+The subject is hardware with rare delays of known sizes, which incidents.py does not draw.
+
 usage: worse_delays.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each violation, and keeps its scenarios in FOLDER. The last line has the counts."""
 import json
