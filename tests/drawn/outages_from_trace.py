@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from scenario_facts import controller_names
+
 RECORD = re.compile(r'\{"at_ns":\d+,"record":"(?:started|crashed|paused|resumed|action_begin|action_end|term|'
                     r'became_\w+|committed|partition_led|partition_left|partition_changed)".*')
 
@@ -28,8 +30,7 @@ class Cluster:
     """Tracks which nodes are running, isolated and leading."""
 
     def __init__(self, scenario: dict[str, Any]):
-        nodes = scenario["cluster"]["nodes"]
-        self.voters = scenario["cluster"].get("controllers") or [f"n{i + 1}" for i in range(nodes)]
+        self.voters = controller_names(scenario)
         self.faults = scenario["timeline"] + scenario["chaos"]
         self.partitions = [f"{topic['name']}/{i}" for topic in scenario.get("topics", []) for i in range(topic["partitions"])]
         self.replicas: dict[str, set[str]] = {}  # A partition's first ISR has all its replicas.
@@ -52,11 +53,8 @@ class Cluster:
         elif kind == "became_leader":
             self.first_index[node] = record["index"]
         elif kind == "committed" and record["index"] >= self.first_index.get(node, math.inf):
-            # A voter in a higher term may soon depose the new leader, so only a client's command proves that it works.
-            contested = any(self.terms[voter] > term for voter in self.reachable() & set(self.voters))
-            if not contested or record["index"] > self.first_index[node]:
-                self.leaders[None] = node, term
-                del self.first_index[node]
+            self.leaders[None] = node, term
+            del self.first_index[node]
         elif kind == "partition_led":
             self.leaders[self.partitions[record["partition"]]] = node, term
         elif kind == "partition_left":

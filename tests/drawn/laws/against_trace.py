@@ -5,26 +5,32 @@ from collections.abc import Iterator
 from laws.case import Case, require
 from laws.reading import ORDINARY_REQUEST_MS, ROUNDING_MS, Outage, figure, leader_outages, partition_outages
 from laws.runner import law
-from laws.writes import actions_during, had_followers_in_sync, leader_before, longest_gap_ms, success_times, writable_until_ms
-from scenario_facts import parse_ms, workload
+from laws.writes import (actions_during, had_followers_in_sync, is_measured, leader_before, longest_gap_ms, success_times,
+                         writable_until_ms)
+from scenario_facts import parse_ms, workload, workloads
 
-STALL_MARGIN_MS = 1000  # By the manual, a leader that cannot commit for less than this need not count as stalled.
+STALL_MARGIN_MS = 1000
 
 
 def must_stop_writes(case: Case, outage: Outage) -> bool:
     if not outage.name:
         return not actions_during(case, outage, {"disk-slow", "disk-stall"})
-    return workload(case.incident)["acks"] == "all" and had_followers_in_sync(case, outage.name, outage.start_ms) and \
+    acks = {load["acks"] for load in workloads(case.incident) if "acks" in load and outage.name.startswith(f"{load['topic']}/")}
+    return acks == {"all"} and had_followers_in_sync(case, outage.name, outage.start_ms) and \
         writable_until_ms(case, outage) == outage.start_ms
 
 
 @law()
 def outage_stops_writes(case: Case) -> Iterator[str]:
-    """No write that is made during an outage succeeds within it. These leaders are exceptions:
+    """No write that is made during an outage succeeds within it. A leader may still write in the time that
+    `writable_until_ms` allows, and in these cases:
 
-    - A Raft leader that waits for its disk may commit through its followers, although it cannot reply.
-    - A lost or deposed partition leader acknowledges by itself with acks=1, or if it is alone in its ISR.
-    - A partition's leader that is replaced although it works, as in `downtime_adds_up`, writes until it learns of that."""
+    A Raft leader that waits for its disk may commit through its followers, although it cannot reply.
+    docs/measures.md: "A leader that stops applying entries, as on a slow disk, counts as lost until it resumes."
+
+    A lost partition leader acknowledges by itself with acks=1, or if it is alone in its ISR.
+    docs/measures.md: "It is lost, whatever the producers' `acks`."
+    """
     outages = [outage for outage in leader_outages(case.result()) if must_stop_writes(case, outage)]
     require(outages)
     for outage in outages:
@@ -35,9 +41,11 @@ def outage_stops_writes(case: Case) -> Iterator[str]:
 
 @law()
 def commit_gap_is_failover(case: Case) -> Iterator[str]:
-    """If Raft commits nothing although its client always knows the leader, `failover_ms` covers that time.
-    The time in which the client still writes to a replaced leader that is cut off is left out."""
-    require(not case.has_topics and "timeout" not in case.incident["clients"][0])
+    """If Raft commits nothing although its client always knows the leader, `failover_ms` covers that time. A client that
+    writes to a replaced leader does not know the new one. A short stall need not count.
+    reports/methods.md: "It is *stalled* once its wait exceeds twice the normal commit latency by a margin, usually 1 s"
+    """
+    require(not case.has_topics and not any("timeout" in client for client in case.incident["clients"]))
     commits = success_times(case, None)
     require(commits)
     term = 0
@@ -55,7 +63,10 @@ def commit_gap_is_failover(case: Case) -> Iterator[str]:
 
 @law()
 def leaderless_time_is_failover(case: Case) -> Iterator[str]:
-    """`failover_ms` covers each time in which no running broker leads a partition."""
+    """`failover_ms` covers each time in which no running broker leads a partition. A broker that waits for its disk, which
+    the trace shows as a pause with `held_ns`, is running.
+    docs/partitions.md: "Records wait. Heartbeats continue, so the broker stays leader."
+    """
     require(case.has_topics)
     leaders: dict[int, set[str]] = defaultdict(set)
     paused: set[str] = set()
@@ -63,8 +74,8 @@ def leaderless_time_is_failover(case: Case) -> Iterator[str]:
     longest, failover = 0.0, figure(case.result(), "failover_ms")
     for record in case.records("partition_led", "partition_left", "paused", "resumed", "crashed"):
         if "partition" not in record:
-            (paused.add if record["record"] == "paused" else paused.discard)(record["node"])
-        elif record["partition"] < case.incident["topics"][0]["partitions"]:
+            (paused.add if record["record"] == "paused" and not record["held_ns"] else paused.discard)(record["node"])
+        elif is_measured(case, record["partition"]):
             nodes = leaders[record["partition"]]
             (nodes.add if record["record"] == "partition_led" else nodes.discard)(record["node"])
         for partition, nodes in leaders.items():
@@ -101,7 +112,7 @@ def leader_changes_are_counted(case: Case) -> Iterator[str]:
             elected[node] = record["term"], record["index"]
             continue
         if partition is not None:
-            takes_over = partition < case.incident["topics"][0]["partitions"]
+            takes_over = is_measured(case, partition)
         elif takes_over := node in elected and elected[node][0] == record["term"] and elected[node][1] <= record["index"]:
             del elected[node]
         if takes_over:

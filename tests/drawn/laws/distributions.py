@@ -9,13 +9,14 @@ from laws.case import Case, require
 from laws.reading import ELECTION_FIGURES, cell, figure, harms, partition_episodes
 from laws.runner import law
 from laws.two_runs import temporary_faults, with_node_names
-from scenario_facts import OFFSETS, Json, actions_of, broker_names, controller_names, is_rolling, ms, parse_ms, workload
+from scenario_facts import Json, actions_of, broker_names, controller_names, is_rolling, ms, parse_ms, workload, workloads
 
 RUNS, FIRST_RUNS, OUTLIERS, MOST_RUNS = 12, 3, 2, 8
 # Times differ clearly if they differ by more than this share plus this time. Smaller shifts come from where a fault
 # falls between heartbeats, fetches and requests, which are up to 1 s apart.
 CLEAR_SHARE, CLEAR_MS = 0.15, 1000
 ANY_HARM = "runs with a harm"
+NEED_LOAD = {"disk-stall", "disk-slow", "disk-full", "slow", "drop"}
 
 Rows = list[dict[str, str]]
 
@@ -60,21 +61,10 @@ def changes(case: Case, changed: Json, names: list[str]) -> Iterator[str]:
     return differences(case, {"incident": case.incident, "changed": changed}, names)
 
 
-def logs_decide_elections(case: Case) -> bool:
-    """Returns whether a candidate loses because its log is behind. With fewer writes, it might have won."""
-    return any(cell(row, "terms.failed.log") for row in case.sweep("incident", case.incident, range(1, 1 + FIRST_RUNS)))
-
-
-def with_workload(case: Case, **keys: str) -> Json:
-    scenario = case.copy()
-    workload(scenario).update(keys)
-    return scenario
-
-
 @law()
 def later_incident_is_alike(case: Case) -> Iterator[str]:
-    """The same incident 24 s later gives the same elections, waits and harms. It may lose more data, because more
-    records are in the page cache. That time is whole rounds of the producer, which sends to the partitions in turn."""
+    """The same incident 24 s later gives the same elections, waits and harms. That time is whole rounds of the producers,
+    which send to the partitions in turn."""
     later: Json = case.copy() | {"duration": ms(parse_ms(case.incident["duration"]) + 24000)}
     for fault in later["timeline"]:
         fault["at"] = ms(parse_ms(fault["at"]) + 24000)
@@ -85,7 +75,10 @@ def later_incident_is_alike(case: Case) -> Iterator[str]:
 def repeated_fault_is_alike(case: Case) -> Iterator[str]:
     """The only fault, repeated long after it ended, gives the same longest failover, longest wait and harms.
 
-    Four outages or unnecessary elections are a harm of their own, so the harms may differ if one fault causes two."""
+    The harms may differ if one fault causes two outages or unnecessary elections.
+    docs/measures.md: "Frequent short outages are a harm too: at least four"
+    reports/methods.md: "Raft or one partition has four unnecessary elections in an hour"
+    """
     fault, *others = case.incident["timeline"]
     require(not others and "for" in fault and not is_rolling(fault))
     duration = parse_ms(case.incident["duration"])
@@ -99,18 +92,20 @@ def repeated_fault_is_alike(case: Case) -> Iterator[str]:
 
 @law()
 def slower_client_keeps_elections(case: Case) -> Iterator[str]:
-    """A client that sends only once per second sees the same elections, unless a candidate's log decides them. Slow
-    disks and delays are left out. A disk's queue depends on the load, and a stall is a time without any commit, which
-    many overlapping slow commands do not leave."""
-    require(not {"disk-slow", "delay"} & actions_of(case.incident) and not logs_decide_elections(case))
-    yield from changes(case, with_workload(case, every="1000ms"), ELECTION_FIGURES)
+    """Clients that send only once per second see the same elections."""
+    slow = case.copy()
+    for load in workloads(slow):
+        if "every" in load:
+            load["every"] = "1000ms"
+    yield from changes(case, slow, ELECTION_FIGURES)
 
 
 @law()
 def slower_client_adds_no_harm(case: Case) -> Iterator[str]:
-    """A request every second instead of every 200 ms adds no harm that appears on 8 or more of 12 seeds. Each harm is
+    """If the first client sends only once per second, no harm is added on 8 or more of 12 seeds. Each harm is
     counted by itself, because several harms that come and go by chance can add up to 8."""
-    sides = {"fast": with_workload(case, every="200ms"), "slow": with_workload(case, every="1000ms")}
+    sides = {"incident": case.incident, "slow": case.copy()}
+    workload(sides["slow"])["every"] = "1000ms"
     added: list[set[str]] = []
     for seeds in range(1, 1 + FIRST_RUNS), range(1 + FIRST_RUNS, 1 + RUNS):
         if not added or any(added):
@@ -122,10 +117,7 @@ def slower_client_adds_no_harm(case: Case) -> Iterator[str]:
 
 @law()
 def second_client_keeps_elections(case: Case) -> Iterator[str]:
-    """An added reader, or a second producer with acks=1, changes no election.
-
-    Once a client waits for replies, a commit that a slow disk keeps from being applied counts as an outage."""
-    require(case.has_topics or "timeout" in case.incident["clients"][0] or "disk-slow" not in actions_of(case.incident))
+    """An added reader, or a second producer with acks=1, changes no election."""
     client: Json = {"read": {"every": "1000ms", "ask": "any"}, "timeout": "2000ms"}
     if case.has_topics:
         client = {"produce": {"topic": "t", "every": "1000ms", "from": "8000ms", "acks": "1"}}
@@ -142,40 +134,50 @@ def may_lose_only_followers(scenario: Json) -> bool:
 
 
 def figures_without_acks(scenario: Json) -> list[str]:
-    """Returns the election figures that do not depend on the acks. A leader that loses only its followers is lost for a
-    producer with acks=all, but not for one with acks=1."""
+    """Returns the election figures that do not depend on the acks. The failover does, if a leader loses only its followers.
+    docs/measures.md: "It is lost if it needs them to acknowledge writes. With `acks` 0 or 1 it does not."
+    """
     return [name for name in ELECTION_FIGURES if name != "failover_ms" or not may_lose_only_followers(scenario)]
 
 
 @law()
 def acks_keep_elections(case: Case) -> Iterator[str]:
-    """A producer's acks change no election. They change the failover only if a leader loses just its followers."""
+    """A producer's acks change no election, except as `figures_without_acks` says."""
     require(case.has_topics)
-    other = with_workload(case, acks="1" if workload(case.incident)["acks"] == "all" else "all")
+    other = case.copy()
+    workload(other)["acks"] = "1" if workload(other)["acks"] == "all" else "all"
     yield from changes(case, other, figures_without_acks(case.incident))
 
 
 @law()
 def no_client_keeps_elections(case: Case) -> Iterator[str]:
-    """Without clients, the elections are the same, unless a candidate's log decides them. Faults whose effect depends
-    on the load are left out."""
-    require(not actions_of(case.incident) & {"disk-stall", "disk-slow", "disk-full", "flap", "loss"})
-    require(not logs_decide_elections(case))
-    # A topic without a producer is judged as if one used acks=all.
-    names = figures_without_acks(case.incident) if workload(case.incident).get("acks") == "1" else ELECTION_FIGURES
-    yield from changes(case, case.incident | {"clients": []}, names)
+    """Without clients, the elections are the same. For Kafka, that may also change the acks.
+    reports/methods.md: "A topic without a producer is judged as if one used `acks=all`."
+
+    Some faults need a load to show. With those, only the failover is compared, and it may be shorter.
+    docs/measures.md: "A hung, slow or full disk, a slow processor and lost appends may not stop a leader that has nothing
+    to write."
+    """
+    idle = case.incident | {"clients": []}
+    if actions_of(case.incident) & NEED_LOAD:
+        sides = sweeps(case, {"incident": case.incident, "changed": idle}, range(1, 1 + FIRST_RUNS))
+        require(sum(values(sides[1], "failover_ms")) > sum(values(sides[0], "failover_ms")))
+    changes_acks = any(load.get("acks") == "1" for load in workloads(case.incident))
+    names = figures_without_acks(case.incident) if changes_acks else ELECTION_FIGURES
+    yield from changes(case, idle, [name for name in names if name == "failover_ms" or not actions_of(case.incident) & NEED_LOAD])
 
 
 @law()
 def topics_equal_partitions(case: Case) -> Iterator[str]:
-    """Three topics of 6 partitions have the same failover and terms as one topic of 18, if the same brokers lead them."""
-    require(case.has_topics and len(case.incident["timeline"]) == 1 and "reassign" not in actions_of(case.incident))
-    require(all(topic["name"] != OFFSETS for topic in case.incident["topics"]))
-    (topic,), (client,) = case.incident["topics"], case.incident["clients"]
+    """Three topics of 6 partitions have the same failover and terms as one topic of 18, if the same brokers lead them
+    and the only fault names no topic."""
+    require(case.has_topics and "topic" not in case.keep_first_fault())
+    topic, client = case.incident["topics"][0], case.incident["clients"][0]
     every = ms(3 * parse_ms(client["produce"]["every"]))
+    one = {"topics": [topic | {"partitions": 18}], "clients": [client]}
     three = {"topics": [topic | {"name": name, "partitions": 6} for name in "tuv"],
              "clients": [client | {"produce": client["produce"] | {"topic": name, "every": every}} for name in "tuv"]}
-    sides = {"one-topic": case.incident | {"topics": [topic | {"partitions": 18}]}, "three-topics": case.incident | three}
+    sides = {"one-topic": case.incident | one, "three-topics": case.incident | three}
     first_leaders = [{episode["leader"] for episode in partition_episodes(case.run(name, scenario)) if episode["cause"] == "start"}
                      for name, scenario in sides.items()]
     require(first_leaders[0] == first_leaders[1])

@@ -30,7 +30,9 @@ def late_ends(result: Json) -> list[float]:
 def behaves_alike(before: Json, after: Json) -> bool:
     """Returns whether the nodes and clients did the same in both runs, so that any difference lies in the measuring.
     Even a tiny fault can swap two events, and from then on the runs draw different random numbers. Counts of traffic
-    show that up to the duration, and the times at which elections and outages end also afterwards."""
+    show that up to the duration, and the times at which elections and outages end also afterwards.
+    reports/methods.md: "Even a tiny change can swap two events, and the run then continues like that of another seed."
+    """
     if any(figure(before, name) != figure(after, name) for name in ("messages.sent", "messages.lost", "entries.applied")):
         return False
     old, new = ([*election_times(result), figure(result, "client.slowest_ms"), *late_ends(result)]
@@ -52,23 +54,14 @@ def random_server(case: Case) -> str:
     return case.chance.choice(broker_names(case.incident) or node_names(case.incident))
 
 
-@law()
-def drift_of_all_clocks(case: Case) -> Iterator[str]:
-    """A drift of 1 ppm on every clock changes no result, no harm and no cause."""
-    yield from changes(case, case.incident, TINY_DRIFT | {"node": "all"})
-
-
-@law()
-def drift_of_one_clock(case: Case) -> Iterator[str]:
-    """A drift of 1 ppm on one node changes no result, no harm and no cause."""
-    yield from changes(case, case.incident, TINY_DRIFT | {"node": case.chance.choice(node_names(case.incident))})
-
-
-@law()
-def drift_of_lossy_node(case: Case) -> Iterator[str]:
-    """A drift of 1 ppm on a node with lossy links changes no result, no harm and no cause."""
-    node = random_server(case)
-    yield from changes(case, with_lossy_node(case.incident, node), TINY_DRIFT | {"node": node})
+@law("all clocks", "one clock", "lossy node")
+def tiny_drift_changes_nothing(case: Case) -> Iterator[str]:
+    """A drift of 1 ppm changes no result, no harm and no cause. It hits every clock, one node, or a node with lossy links."""
+    kind = ["all clocks", "one clock", "lossy node"][case.seed % 3]
+    node = {"all clocks": "all", "one clock": case.chance.choice(node_names(case.incident)), "lossy node": random_server(case)}[kind]
+    scenario = with_lossy_node(case.incident, node) if kind == "lossy node" else case.incident
+    yield from changes(case, scenario, TINY_DRIFT | {"node": node})
+    case.counts[kind] += 1
 
 
 @law()
@@ -89,16 +82,17 @@ def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
     A partition's failover that ends at the same time without that fault does not begin a timeout earlier or later.
     Both hold even if the runs diverge.
 
-    The outage also keeps its cause, unless the runs diverge. If one follower is down and another is lossy, the cause
-    depends on which packets were lost."""
+    The outage also keeps its cause, if the runs behave alike."""
     node = random_server(case)
     scenario = with_lossy_node(case.incident, node) if case.chance.random() < 0.6 else case.incident
-    faults: dict[str, Json] = {"clock": {"do": "clock-drift", "node": case.chance.choice([node, "all"]), "ppm": 50}}
+    faults: dict[str, Json] = {}  # A cause names only the kind of fault, so the scenario must have no other of that kind.
+    if not any(action.startswith("clock-") for action in actions_of(scenario)):
+        faults["clock"] = {"do": "clock-drift", "node": case.chance.choice([node, "all"]), "ppm": 50}
     if not any(action.startswith("disk-") for action in actions_of(scenario)):
         scenario = scenario | {"disk": {"fsync": "2ms"}}
         faults["disk"] = {"do": "disk-slow", "node": "all", "fsync": "2ms"}
     before = case.run("before", scenario)
-    require(leader_outages(before))
+    require(faults and leader_outages(before))
     timeout = election_timeout_ms(scenario) / 3  # No preset has a shorter election timeout or session.
     for cause, fault in faults.items():
         after = run_with_fault(case, scenario, fault, cause)

@@ -26,16 +26,14 @@ def differences(before: Json, after: Json) -> Json:
 @law("same end", "waited longer", *FEATURES)
 def judging_changes_nothing(case: Case) -> Iterator[str]:
     """Expected harms, and checks and objectives that limit no time, change no metric and no outage. A limit on a time
-    changes no finished outage. Nor does it change a count, unless the cluster recovers while the limit is awaited.
+    changes no finished outage and no count, except as the manual says:
 
-    Counterexample without the proviso: under heavy packet loss, a leader is elected after raftsim would have stopped
-    waiting, but within the limit. That failover is reported, so its election must count.
-
-    Counts of damaged data may rise, because a loss that was seen is never hidden. For example, an isolated leader goes
-    on acknowledging records with acks=1.
-
-    Counts of waiting clients and partitions follow the list of outages, which includes the awaited time. For example,
-    a producer may first stall while a partition's leader is being awaited."""
+    reports/methods.md: "Counts stop when only a check or an objective prolongs the run, unless the cluster then recovers.
+    Counts of waiting clients and partitions follow the list of outages, which includes that time."
+    reports/methods.md: "Lost data, broken rules and the final state always count."
+    docs/reference.md: "The old leader has resumed, but has neither committed a new entry nor lasted an election timeout.
+    If it is deposed now, its outage has not ended."
+    """
     chance = case.chance
     scenario = with_loose_ends(case.incident)
     if chance.random() < 0.6:

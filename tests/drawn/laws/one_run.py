@@ -7,7 +7,7 @@ from laws.reading import (ROUNDING_MS, figure, leader_outages, lists_all_outages
                           row_end_ms, run_length_ms)
 from laws.runner import law
 from laws.writes import writable_until_ms
-from scenario_facts import parse_ms, workload
+from scenario_facts import parse_ms, workloads
 
 
 @law()
@@ -32,7 +32,10 @@ def phases_add_up(case: Case) -> Iterator[str]:
 @law()
 def availability_adds_up(case: Case) -> Iterator[str]:
     """`availability` is 1 less the Raft leader's listed outages as a share of the written duration, and at least 0.
-    Outages count up to the duration, as lengthened by waiting for a healthy cluster."""
+    Outages count up to the duration, as lengthened by waiting for a healthy cluster.
+    reports/methods.md: "Waits for a healthy cluster postpone the end of `duration`, but shares and rates divide by the
+    written one."
+    """
     result, duration = case.result(), parse_ms(case.incident["duration"])
     require(lists_all_outages(result))
     end = duration + result.get("lengthened_ms", 0)
@@ -44,14 +47,18 @@ def availability_adds_up(case: Case) -> Iterator[str]:
 
 @law()
 def downtime_adds_up(case: Case) -> Iterator[str]:
-    """`partition.unavailable_ms` is the sum of the partitions' listed outages, less the time in which a working leader
-    was being replaced: in a planned handover, or because it had lost only the controllers."""
+    """`partition.unavailable_ms` is the sum of the partitions' listed outages, and `partition.longest_outage_ms`
+    is at least each of them. Both leave out the time that `writable_until_ms` allows."""
     require(case.has_topics and lists_all_outages(case.result()))
     outages, downtime = partition_outages(case.result()), figure(case.result(), "partition.unavailable_ms")
     least = sum(outage.end_ms - writable_until_ms(case, outage) for outage in outages)
     most = sum(outage.length_ms for outage in outages)
     if not least - ROUNDING_MS <= downtime <= most + ROUNDING_MS:
         yield f"partition.unavailable_ms is {downtime:.0f}, but the outages add up to between {least:.0f} and {most:.0f}"
+    longest = figure(case.result(), "partition.longest_outage_ms")
+    for outage in outages:
+        if outage.end_ms - writable_until_ms(case, outage) > longest + ROUNDING_MS:
+            yield f"partition.longest_outage_ms is {longest:.0f}, less than {outage}"
 
 
 @law()
@@ -89,21 +96,10 @@ def terms_add_up(case: Case) -> Iterator[str]:
     winner besides the first."""
     begun, failed, won, changes = (figure(case.result(), name) for name in
                                    ("terms.begun", "terms.failed", "leaders.count", "leader_changes"))
-    undecided = {campaign["term"] for episode in case.result()["episodes"] for campaign in episode["campaigns"]
-                 if campaign["result"] == "not ended" and not campaign["prevote"]}
-    if not 0 <= begun - failed - won <= len(undecided) or changes > max(0, won - 1):
+    roles = case.records("became_[a-z]+", "crashed") if begun > failed + won else []
+    candidates = list({record["node"]: record["record"] for record in roles}.values()).count("became_candidate")
+    if not 0 <= begun - failed - won <= candidates or changes > max(0, won - 1):
         yield f"{begun} terms began, {failed} failed and {won} were won, with {changes} leader changes"
-
-
-@law()
-def failover_blocks_writes(case: Case) -> Iterator[str]:
-    """A partition without a leader acknowledges nothing, so `partition.longest_outage_ms` is at least its failover.
-    The time in which a working leader was being replaced is left out, as in `downtime_adds_up`."""
-    outages, longest = partition_outages(case.result()), figure(case.result(), "partition.longest_outage_ms")
-    require(outages)
-    for outage in outages:
-        if outage.end_ms - writable_until_ms(case, outage) > longest + ROUNDING_MS:
-            yield f"partition.longest_outage_ms is {longest:.0f}, less than {outage}"
 
 
 @law()
@@ -121,9 +117,15 @@ def election_needs_controller(case: Case) -> Iterator[str]:
 
 @law()
 def safe_settings_lose_nothing(case: Case) -> Iterator[str]:
-    """Raft loses no data. Nor does Kafka with acks=all, unless a broker loses power or an election is unclean."""
+    """Raft loses no data. Nor does Kafka with acks=all, clean elections, no power failure, and more in-sync replicas than
+    erased disks.
+    docs/partitions.md: "A power failure of the last ISR member can lose acknowledged records."
+    docs/reference.md: "Acknowledged writes that existed only on erased disks are reported as `data-lost`."
+    """
+    erased = sum(fault["do"] in ("wipe", "destroy") for fault in case.incident["timeline"])
     if case.has_topics:
-        require(workload(case.incident)["acks"] == "all" and not figure(case.result(), "partition.unclean"))
-        require(not any(fault.get("power") for fault in case.incident["timeline"]))
+        require(all(load.get("acks", "all") == "all" for load in workloads(case.incident)))
+        require(not figure(case.result(), "partition.unclean") and not any(fault.get("power") for fault in case.incident["timeline"]))
+        require(all(erased < topic["min_insync_replicas"] for topic in case.incident["topics"]))
     if lost := figure(case.result(), "data.lost"):
         yield f"data.lost is {lost}"

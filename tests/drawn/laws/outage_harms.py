@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from incidents import with_loose_ends, with_recurring_fault
-from laws.case import FEATURES, Case, require
+from laws.case import Case, require
 from laws.reading import ROUNDING_MS, harms, row_end_ms, row_length_ms
 from laws.runner import law
 from scenario_facts import Json, faults_of, ms, parse_ms
@@ -83,15 +83,9 @@ def has_longer_or_new_outage(before: list[Json], after: list[Json]) -> bool:
     return False
 
 
-@law("shorter outages", *FEATURES)
+@law("shorter outages", "Raft", "Kafka", "chaos")
 def shorter_fault_adds_no_harm(case: Case) -> Iterator[str]:
-    """Making a temporary fault shorter never adds a harm of outages, unless an outage got longer or a new one appeared.
-
-    Counterexample for a permanent fault: ending it turns `clients-unserved` into the milder `client-outage`.
-
-    `client-outage` is not new after `long-outage`, because it omits the time that `long-outage` already reports.
-    Counterexample: writes stop for 36 s, of which 24 s without a leader, which is only `long-outage`. After a shorter
-    crash they stop for 28 s, of which an ordinary 15 s without a leader, which is only `client-outage`."""
+    """Making a temporary fault shorter never adds a harm of outages, unless an outage got longer or a new one appeared."""
     scenario = with_loose_ends(case.incident)
     shorter = copy.deepcopy(scenario)
     temporary = [fault for fault in faults_of(shorter) if "for" in fault]
@@ -101,7 +95,6 @@ def shorter_fault_adds_no_harm(case: Case) -> Iterator[str]:
     before, after = case.run("before", scenario), case.run("shorter-fault", shorter)
     require(not has_longer_or_new_outage(before["outages"], after["outages"]))
     case.count("same outages" if before["outages"] == after["outages"] else "shorter outages", scenario)
-    reported = harms(before) | ({"client-outage"} if "long-outage" in harms(before) else set())
     for harm in after["harms"]:
-        if harm["name"] in OUTAGE_HARMS - reported:
+        if harm["name"] in OUTAGE_HARMS - harms(before):
             yield f"shortening {fault['do']} to {fault['for']} adds {harm['name']} to {sorted(harms(before))}: {harm['text']}"

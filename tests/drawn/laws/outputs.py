@@ -12,7 +12,8 @@ from laws.reading import FIGURES, figure, leader_rows, outage_metrics, row_end_m
 from laws.runner import law
 from scenario_facts import Json
 
-CHART_SHARE = 0.25  # Charts are slow, so only this share of the scenarios gets them.
+UNDECIDED = 6
+SLOW_SHARE = 0.25  # Charts and explanations of Kafka are slow, so only this share of the scenarios gets them.
 
 
 @law()
@@ -28,12 +29,15 @@ def text_shows_the_metrics(case: Case) -> Iterator[str]:
             yield f"{name} is {value:g}, but the text says: {block}"
 
 
-@law()
+@law("explained")
 def missed_objective_has_one_value(case: Case) -> Iterator[str]:
     """`run`, `explain`, JUnit's XML and the picture quote the same value for a missed objective."""
     require(figure(case.result(), "failover_ms") > 2 and not case.result()["harms"])
-    file = case.save("limited", case.incident | {"objectives": {"failover_ms": "<= 1ms"}})
-    texts = {"run": case.command("run", file), "explain": case.command("explain", file, "--runs", "1", "--jobs", "1")}
+    file = case.save("limited", case.incident | {"objectives": {"failover_ms": "<= 1ms"}, "sweep": {"seeds": f"{case.seed}..{case.seed}"}})
+    texts = {"run": case.command("run", file)}
+    if not case.has_topics or case.chance.random() < SLOW_SHARE:
+        texts["explain"] = case.command("explain", file, "--runs", "1", "--jobs", "1")
+        case.counts["explained"] += 1
     case.command("test", file, "--quick", "--jobs", "1", "--junit", "junit.xml")
     case.command("plot", file, "--out", "plot")
     texts |= {"JUnit": (case.folder / "junit.xml").read_text(),
@@ -71,8 +75,10 @@ def name_has_one_value(case: Case) -> Iterator[str]:
     that run. `failover_ms` also equals the longest outage of a leader in the run's list. An objective may differ only by
     saying that it left out the cold start.
 
-    All commands get the same limits, because a larger limit lets a wait that never ends grow for longer. With
-    `chaos`, the exit statuses may differ: only a sweep is undecided if a random fault missed in every run."""
+    All commands get the same limits, because a larger limit lets a wait that never ends grow for longer. A sweep may be
+    undecided where its run is not, if a random fault missed.
+    reports/methods.md: "So does a `chaos` item that missed by chance, but if it misses in every run, no objective is met."
+    """
     scenario = with_loose_ends(case.incident) | {"strict": case.chance.random() < 0.5}
     if case.chance.random() < 0.5:
         scenario = cut_short(case.chance, scenario)
@@ -80,7 +86,7 @@ def name_has_one_value(case: Case) -> Iterator[str]:
     limits = {name: case.chance.choice(["<= 500ms", "<= 3s", "<= 20s", "<= 60s"]) for name in limited}
     result = case.run("scenario", scenario | {"objectives": limits, "expect": limits})
     cells, stored = swept_values(case)
-    if case.last_status != result["exit_status"] and not scenario["chaos"]:
+    if case.last_status != result["exit_status"] and not (scenario["chaos"] and case.last_status == UNDECIDED):
         yield f"the run exits with {result['exit_status']}, but its sweep with {case.last_status}"
     values = {name: {"JSON": result["metrics"].get(name), "CSV": float(cells[name]) if cells.get(name) else None,
                      "store": stored.get(name)} for name in [*limited, *FIGURES]}
@@ -95,7 +101,7 @@ def name_has_one_value(case: Case) -> Iterator[str]:
     outages = leader_rows(result)
     longest = max(map(row_length_ms, outages), default=math.inf)
     values["failover_ms"]["outages"] = longest if longest < math.inf else None
-    if case.chance.random() < CHART_SHARE:
+    if case.chance.random() < SLOW_SHARE:
         for name, value in charted_values(case, case.chance.sample(limited, 3)).items():
             values[name]["chart"] = value
             case.counts["charted"] += value is not None

@@ -46,8 +46,8 @@ def leader_outages(result: Json) -> list[Outage]:
 
 
 def partition_outages(result: Json) -> list[Outage]:
-    """Returns the outages of the leaders of the topic "t"."""
-    return [outage for outage in leader_outages(result) if str(outage.name).startswith("t/")]
+    """Returns the outages of the leaders of all topics but that of the consumers' offsets."""
+    return [outage for outage in leader_outages(result) if outage.name]
 
 
 def lists_all_outages(result: Json) -> bool:

@@ -48,9 +48,11 @@ def outages_match_trace(case: Case) -> Iterator[str]:
     crashed or paused leader, or of an isolated Raft leader, begins and ends with outages that the script finds.
 
     After a crash, those times are equal; otherwise the listed outage may extend an election timeout further each way.
-    Counterexamples to equal lists: a reconnected leader cannot commit until TCP retransmits; a deposed leader's outage
-    begins with the higher term, before it steps down; and a leader that resumes but never commits has one outage, where
-    the script sees two."""
+    The script sees neither a reconnected leader that waits for TCP to retransmit, nor a leader that resumes in vain.
+    reports/methods.md: "A stall is an outage from the start of the wait."
+    docs/reference.md: "The old leader has resumed, but has neither committed a new entry nor lasted an election timeout.
+    If it is deposed now, its outage has not ended."
+    """
     scenario = with_loose_ends(random_incident(case.seed, KINDS), KINDS)
     require(actions_of(scenario) <= set(ACTIONS))
     yield from disagreements(case, scenario)

@@ -5,8 +5,8 @@ from incident_faults import random_fault
 from incidents import cut_short, with_loose_ends
 from laws.case import FEATURES, Case, require
 from laws.outage_harms import HARMS, harmful_incident, removed_harms
-from laws.reading import (ORDINARY_REQUEST_MS, changed_figures, changed_results, figure, harms, leader_outages, lists_all_outages,
-                          outage_metrics, row_end_ms, wait_metrics)
+from laws.reading import (ORDINARY_REQUEST_MS, ROUNDING_MS, changed_figures, changed_results, figure, harms, leader_outages,
+                          lists_all_outages, outage_metrics, row_end_ms, row_length_ms, wait_metrics)
 from laws.runner import law
 from scenario_facts import SPORADIC, Json, actions_of, faults_of, last_change_ms, ms, ordinary_failover_ms, parse_ms
 
@@ -18,15 +18,18 @@ def is_temporary(scenario: Json) -> bool:
 
 def removed_node_disrupts(scenario: Json, result: Json) -> bool:
     """Returns whether a removed node may go on deposing leaders. Without pre-vote it does so for ever, like a fault
-    that is never repaired."""
+    that is never repaired.
+    docs/reference.md: "Its process keeps running and may not learn of the removal."
+    """
     dead = [fault["node"] for fault in scenario["timeline"] if fault["do"] == "crash" and "for" not in fault]
     return figure(result, "leaders.disrupted") > 0 and \
         any(fault["do"] == "remove-node" and fault["node"] not in dead for fault in scenario["timeline"])
 
 
 def with_tight_limits(case: Case, scenario: Json) -> Json:
-    """Returns the scenario with objectives that its run only just misses. Waits get at least 1 s: a shorter one need
-    not be an outage."""
+    """Returns the scenario with objectives that its run only just misses. Waits get at least 1 s.
+    reports/methods.md: "A wait's limit is at least 1 s."
+    """
     metrics = case.run("unlimited", scenario)["metrics"]
     least_ms = dict.fromkeys(outage_metrics(scenario), 1) | dict.fromkeys(wait_metrics(scenario), 1000)
     limits = {name: f"<= {max(least, int(0.95 * (metrics[name] or 0)))}ms" for name, least in least_ms.items()}
@@ -43,37 +46,49 @@ def newly_met(before: Json, after: Json) -> Iterator[str]:
             yield f"{old['name']} {old['limit_text']} was missed ({old['value_text']}), but is now met ({new['value_text']})"
 
 
+def has_absent_node(scenario: Json) -> bool:
+    """Returns whether a node is gone at the end, or is no member. A client that asks it waits again and again.
+    reports/methods.md: "A client may keep asking a removed or faulty node while a healthy node leads a healthy quorum."
+    """
+    return bool(actions_of(scenario) & {"destroy", "remove-node", "replace-node"})
+
+
 @law(*HARMS)
 def quiet_time_changes_nothing(case: Case) -> Iterator[str]:
-    """A quiet minute at the end changes no result and no harm, except that the slowest of more ordinary requests may be
-    a little slower. If a fault is never repaired, figures may grow in that minute, but it still removes no harm of
-    outages or churn, unless an outage got shorter."""
+    """A quiet minute at the end changes no result and no harm, although the slowest of more ordinary requests may be a
+    little slower. The minute is not quiet if a fault or an outage never ends. Then it still removes no harm of outages or
+    churn, unless an outage got shorter."""
     for name, scenario in ("incident", case.incident), ("harmful", harmful_incident(case)):
         before = case.run(name, scenario)
         after = case.run(f"{name}-longer", scenario | {"duration": ms(parse_ms(scenario["duration"]) + 60000)})
         case.counts.update(harms(before) & set(HARMS))
-        if max(figure(result, "client.wait_ms") for result in (before, after)) < ORDINARY_REQUEST_MS:
+        waits = [figure(result, "client.wait_ms") for result in (before, after)]
+        if max(waits) < ORDINARY_REQUEST_MS or (has_absent_node(scenario) and 0 <= waits[1] - waits[0] < ORDINARY_REQUEST_MS):
             after["metrics"]["client.wait_ms"] = before["metrics"].get("client.wait_ms")
-        settles = (name == "incident" or is_temporary(scenario)) and not removed_node_disrupts(scenario, before)
-        yield from changed_results(before, after) if settles else removed_harms(before, after)
+        is_quiet = (name == "incident" or is_temporary(scenario)) and not removed_node_disrupts(scenario, before) \
+            and not all(any(row["ended"] == "never" for row in result["outages"]) for result in (before, after))
+        yield from changed_results(before, after) if is_quiet else removed_harms(before, after)
 
 
 @law("same failover", "missed limit", *FEATURES)
 def early_end_hides_nothing(case: Case) -> Iterator[str]:
     """A duration that ends just after the last fault begins hides nothing, because the run continues until it settles.
-    If all faults end and none is sporadic, the failover and the lost data are the same. In any case, a missed limit on
-    the longest outage or wait stays missed, provided that every outage begins within an ordinary failover of the
-    timeline's last change.
+    If all faults end, the failover and the lost data are the same. A missed limit on the longest outage or wait stays missed.
 
-    Counterexample without the proviso: permanent packet loss can depose a leader at any later time, so a long enough
-    run has an outage that a short run cannot see. The proviso does not depend on when raftsim ends the short run."""
-    if not actions_of(case.incident) & SPORADIC and not removed_node_disrupts(case.incident, case.result()):
+    A fault that is never repaired can strike at any later time, as packet loss and slow disks do. The short run need not
+    see an outage that begins more than an ordinary failover after the timeline's last change, nor a later slow reply.
+    reports/methods.md: "The run continues at least until recent faults have had the time of an ordinary failover to show."
+    """
+    if not removed_node_disrupts(case.incident, case.result()):
         case.counts["same failover"] += 1
         shorter = case.run("incident-shorter", cut_short(case.chance, case.incident))
         yield from changed_figures(case.result(), shorter, ["failover_ms", "data.lost"])
     scenario = with_tight_limits(case, with_loose_ends(case.incident))
     before = case.run("limited", scenario)
     settled = max(last_change_ms(scenario, fault) for fault in scenario["timeline"]) + ordinary_failover_ms(scenario)
+    if any(fault["do"] in SPORADIC and "for" not in fault for fault in scenario["timeline"]):
+        longest_wait = max((row_length_ms(row) for row in before["outages"] if row["subject"] == "client"), default=0)
+        require(figure(before, "client.wait_ms") <= longest_wait + ROUNDING_MS)
     if misses_limit(before) and all(row["start_ms"] < settled for row in before["outages"]):
         case.count("missed limit", scenario)
         yield from newly_met(before, case.run("limited-shorter", cut_short(case.chance, scenario)))

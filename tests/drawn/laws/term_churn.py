@@ -112,7 +112,9 @@ def harmless_fault_excuses_no_churn(case: Case) -> Iterator[str]:
 def real_fault_causes_no_churn(case: Case) -> Iterator[str]:
     """A repeated fault that does depose the leader causes no term-churn, also beside a harmless fault that lasts.
 
-    Each election may need several terms, and so many terms can be term-churn by themselves."""
+    Each election may need several terms, and so many terms can be term-churn by themselves.
+    reports/methods.md: "ten unnecessary terms begin within 30 election timeouts"
+    """
     chance = case.chance
     preset = chance.choice(list(TIMEOUTS_MS))
     timeout_ms, cluster = TIMEOUTS_MS[preset], random_cluster(chance, preset)

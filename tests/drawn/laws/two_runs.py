@@ -3,10 +3,11 @@ import json
 import re
 from collections.abc import Iterator
 
+from incident_faults import NEED_TCP
 from laws.case import Case, require
 from laws.reading import FIGURES, ROUNDING_MS, cell, changed_results, figure, leader_outages
 from laws.runner import law
-from scenario_facts import SPORADIC, Json, actions_of, is_rolling, ms, parse_ms, waits_for_health
+from scenario_facts import Json, actions_of, is_rolling, ms, parse_ms, waits_for_health
 
 
 def with_node_names(case: Case) -> Json:
@@ -88,17 +89,27 @@ def until_failover_measures_the_same(case: Case) -> Iterator[str]:
 
 @law()
 def time_scales(case: Case) -> Iterator[str]:
-    """Doubling every time in a Raft scenario doubles every duration and keeps every count. Sporadic faults are left
-    out, because they cause short stalls, and the margin of a stall is at most 1 s on any scale. So are rolls that
-    wait, because health is checked every 100 ms on any scale."""
-    require(not case.has_topics and not actions_of(case.incident) & SPORADIC and not waits_for_health(case.incident))
+    """Doubling every time in a Raft scenario doubles every duration and keeps every count. The scenario gets short
+    timeouts, and no TCP, redials or held requests, whose timers are fixed or random. So is the interval of a waiting roll.
+    docs/reference.md: "raftsim checks every 100 ms."
+
+    A wait that never ends has no length to compare.
+    docs/measures.md: "An outage that outlasts this extra time counts as endless"
+    """
+    require(not case.has_topics and not actions_of(case.incident) & NEED_TCP and not waits_for_health(case.incident))
     scenario: Json = case.copy() | {"network": {"transport": "messages", "latency": "1ms"}, "disk": {"fsync": "2ms"}}
-    scenario["cluster"]["raft"] = {"preset": "paper", "election_timeout": ["1000ms", "2000ms"], "heartbeat": "100ms",
+    for client in scenario["clients"]:
+        client.pop("reconnect", None)
+        client.pop("hold", None)
+    if any("timeout" in client for client in scenario["clients"]) or "apply-stall" in actions_of(scenario):
+        scenario["clients"] = [{"timeout": "1000ms"} | client for client in scenario["clients"]]  # A default is not doubled.
+    scenario["cluster"]["raft"] = {"preset": "paper", "election_timeout": ["400ms", "800ms"], "heartbeat": "100ms",
                                    "timeout_grain": "1ms", "pre_vote": case.chance.random() < 0.5,
                                    "check_quorum": case.chance.random() < 0.5}
     doubled = json.loads(re.sub(r'"(\d+)ms"', lambda time: f'"{2 * int(time[1])}ms"', json.dumps(scenario)))
     normal, slow = case.run("normal", scenario), case.run("doubled", doubled)
-    for name in FIGURES:
+    is_endless = all(any(row["ended"] == "never" for row in result["outages"]) for result in (normal, slow))
+    for name in [name for name in FIGURES if name != "client.wait_ms" or not is_endless]:
         expected = figure(normal, name) * (2 if name.endswith("_ms") else 1)
         if expected != figure(slow, name) and abs(expected - figure(slow, name)) > ROUNDING_MS:
             yield f"{name} changes from {figure(normal, name):g} to {figure(slow, name):g}"
