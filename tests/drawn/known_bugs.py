@@ -6,6 +6,7 @@ import configparser
 import shlex
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
@@ -26,7 +27,7 @@ def read_cases(folder: Path) -> Iterator[Listed]:
     for path in sorted(folder.glob("*.ini")):
         file = configparser.ConfigParser(interpolation=None)
         file.read(path, encoding="utf-8")
-        seeds = file["seeds"] if file.has_section("seeds") else {}
+        seeds = dict(file["seeds"]) if file.has_section("seeds") else {}
         yield Listed(path, file["case"], {law: [int(seed) for seed in seeds[law].split()] for law in seeds})
 
 
@@ -38,8 +39,12 @@ def listed_seeds() -> dict[tuple[str, int], str]:
 def is_right(program: Path, case: Listed) -> bool:
     """Runs the case and evaluates its condition. Raises ValueError if there is no answer to judge."""
     verb, *flags = shlex.split(case.keys.get("command", "run"))
-    ran = subprocess.run([program, verb, case.path.with_suffix(".json"), "--format", "json", *flags],
-                         capture_output=True, text=True, check=False)
+    with tempfile.TemporaryDirectory() as folder:
+        file = case.path.with_suffix(".json")
+        if verb == "merge":
+            scenario, file = file, Path(folder) / "runs.db"
+            subprocess.run([program, "sweep", scenario, "--seeds", "1..1", "--store", file], capture_output=True, check=False)
+        ran = subprocess.run([program, verb, file, "--format", "json", *flags], capture_output=True, text=True, check=False)
     if ran.returncode not in VERDICTS:
         raise ValueError(f"raftsim exited with {ran.returncode}: {ran.stderr}")
     as_string = ["--raw-input", "--slurp"] if "text" in flags else []

@@ -1,4 +1,5 @@
 """Laws about commands that run several seeds. Each takes a quarter of the seeds, because its runs cannot be shared."""
+import csv
 import json
 from collections.abc import Iterator
 
@@ -35,13 +36,14 @@ def sweep_is_its_runs(case: Case) -> Iterator[str]:
 @law()
 def stored_runs_are_judged_alike(case: Case) -> Iterator[str]:
     """`merge` gives an objective the same answer on stored runs as `sweep` gives it on new ones, and if it is met,
-    the same value."""
+    the same value. An objective on convergence is tried if every run has replaced a leader."""
     require(case.seed % 8 in (3, 4))
-    name = case.chance.choice(["failover_ms", "convergence_ms", "client.wait_ms"])
+    sweep = ["sweep", case.save("incident", case.incident | {"strict": False}), *two_seeds(case)]
+    rows = csv.DictReader(case.command(*sweep, "--store", "runs.db", "--format", "csv").splitlines())
+    replaced = all(cell(row, "leader_changes") or cell(row, "partition.leader_changes") for row in rows)
+    name = case.chance.choice(["failover_ms", "client.wait_ms"] + ["convergence_ms"] * replaced)
     limit = round((case.result()["metrics"].get(name) or 1000) * case.chance.choice([0.8, 1.2, 3]))
     judge = ["--objective", f"{name}<={limit}ms", "--format", "json"]
-    sweep = ["sweep", case.save("incident", case.incident | {"strict": False}), *two_seeds(case)]
-    case.command(*sweep, "--store", "runs.db")
     new, stored = (json.loads(case.command(*words, *judge))["objectives"][0] for words in (sweep, ["merge", "runs.db"]))
     if new["answer"] != stored["answer"] or (new["answer"] == "met" and not same(new["value"], stored["value"])):
         yield f"{judge[1]} is {new['answer']} ({new['value_text']}), but {stored['answer']} ({stored['value_text']}) in the store"
