@@ -279,6 +279,8 @@ class Reader:
         if record["term"] >= self.epochs.get(name, 0):
             self.epochs[name] = record["term"]
             del self.logs[name][record["end"]:]
+            for client in self.clients:
+                self.read_up_to[client, name] = min(self.read_up_to[client, name], record["end"])
 
     def appended(self, record: Json) -> None:
         name, (flow, request) = record["partition_name"], self.requests["record", record["produced"]]

@@ -4,7 +4,7 @@ The thresholds are those of reports/methods.md, with a margin of 10 % each way: 
 and a borderline one justifies a harm."""
 from collections import defaultdict
 from collections.abc import Iterator
-from itertools import accumulate
+from itertools import accumulate, pairwise
 from math import inf
 
 from client_model import HEALTHY_MS, Flow, Model, Request, Span
@@ -13,10 +13,11 @@ from laws.case import Case, require
 from laws.client_figures import durations, model_of, windows_of
 from laws.reading import ROUNDING_MS, harms, row_end_ms
 from laws.runner import law
-from scenario_facts import Json, election_timeout_ms, has_topics, ms, ordinary_failover_ms, parse_ms, workloads
+from scenario_facts import Json, election_timeout_ms, has_topics, ms, node_names, ordinary_failover_ms, parse_ms, workloads
 
 CLEAR, BORDERLINE = 1.1, 0.9
 LONGEST_LIMIT_MS = 60000
+BURST_MS = 50  # Replies that are closer together arrive in one burst.
 NODE_FAILURES = {"crash", "stop", "restart", "wipe", "destroy", "pause", "isolate", "partition", "disk-stall", "disk-full",
                  "new-address", "apply-stall"}
 # Each harm to clients needs one of these symptoms.
@@ -59,17 +60,23 @@ def long_wait(scenario: Json, result: Json, model: Model, flow: Flow, scale: flo
     return None
 
 
-def frequent_outages(scenario: Json, model: Model, flow: Flow, scale: float) -> str | None:
-    """Finds where "four or more outages together exceed the downtime budget", which is a tenth of their period, "plus 10 s or ten
-    election timeouts, whichever is less"."""
-    total, count, first = 0.0, 0, 0.0
+def frequent_outages(case: Case, model: Model, flow: Flow, scale: float) -> str | None:
+    """Finds where "four or more outages together exceed the downtime budget", which is a tenth of their period, "plus 10 s or
+    ten election timeouts, whichever is less". It ignores "outages under 100 ms". Verdicts include the extra time, but
+    "shares of time [...] do not". The time in which a producer or rotating client "has yet to try a partition or node that
+    works [...] never counts against the downtime budget"."""
+    load, interval = case.incident["clients"][flow.client - 1][flow.kind], interval_ms(case.incident, flow)
+    untried = interval * (len(node_names(case.incident)) - 1) if load.get("ask") == "any" else \
+        interval if flow.kind == "produce" and not flow.partition else 0
+    # A partition's outage may begin just after one record, and only its next record shows it.
+    unseen = interval if flow.partition else 0
+    total, count, first, duration = 0.0, 0, 0.0, durations(case)[1]
     for time, length in model.waits(flow):
-        waited = length.low if scale == CLEAR else length.high
-        if waited >= HEALTHY_MS * scale:
+        if time.start <= duration and length.low - untried >= HEALTHY_MS * scale if scale == CLEAR else length.high >= 100 * scale:
             if total <= (time.start - first) / 10:
                 total, count, first = 0.0, 0, time.start
-            total, count = total + waited, count + 1
-            if count >= 4 and total - (time.end - first) / 10 > min(10000, 10 * election_timeout_ms(scenario)) * scale:
+            total, count = total + (length.low - untried if scale == CLEAR else length.high + unseen), count + 1
+            if count >= 4 and total - (time.end - first) / 10 > min(10000, 10 * election_timeout_ms(case.incident)) * scale:
                 return f"{count} from {first:.0f} to {time.end:.0f} ms"
     return None
 
@@ -96,14 +103,23 @@ def frequent_failures(scenario: Json, flow: Flow, ended: list[Request], scale: f
 
 
 def backlog(scenario: Json, flow: Flow, ended: list[Request], scale: float) -> str | None:
-    """Finds where "most successful requests take over 1 s, for longer than an ordinary failover". One quick success ends a
-    clear backlog, and four end a borderline one. A consumed record needs a write and a fetch, so it may take twice as long."""
-    since, quick, slow = inf, 0, HEALTHY_MS * scale * (2 if flow.kind == "consume" else 1)
+    """Finds where "most successful requests take over 1 s, for longer than an ordinary failover". Replies in one burst "count
+    as at most one slow reply for `backlog`, which needs three". A consumed record needs a write and a fetch, so it may take
+    twice as long. One quick success ends a clear backlog. A borderline one ends at four in a row, once most were quick."""
+    slow_ms = HEALTHY_MS * scale * (2 if flow.kind == "consume" else 1)
+    slow: list[float] = []  # These are the times of the period's slow replies.
+    quick = in_a_row = 0
     for one in sorted((one for one in ended if one.ok), key=lambda one: one.ended):
-        quick = quick + 1 if one.ended - one.sent <= slow else 0
-        since = min(since, one.ended) if not quick else inf if quick >= (1 if scale == CLEAR else 4) else since
-        if not quick and one.ended - since > ordinary_failover_ms(scenario) * scale:
-            return f"from {since:.0f} to {one.ended:.0f} ms"
+        if one.ended - one.sent <= slow_ms:
+            quick, in_a_row = quick + bool(slow), in_a_row + 1
+            if scale == CLEAR or in_a_row >= 4 and quick >= len(slow):
+                slow, quick = [], 0
+            continue
+        slow.append(one.ended)
+        in_a_row = 0
+        if one.ended - slow[0] > ordinary_failover_ms(scenario) * scale and \
+                (scale == BORDERLINE or sum(later - earlier > BURST_MS for earlier, later in pairwise(slow)) >= 2):
+            return f"from {slow[0]:.0f} to {one.ended:.0f} ms"
     return None
 
 
@@ -124,7 +140,7 @@ def symptoms(case: Case, scale: float) -> dict[str, str]:
         warm = model.warm(flow).high if scale == CLEAR else model.warm(flow).low
         ended = [one for one in flow.requests if one.sent >= warm and one.ended < inf]
         seen = {"long wait": long_wait(scenario, case.result(), model, flow, scale),
-                "frequent outages": frequent_outages(scenario, model, flow, scale),
+                "frequent outages": frequent_outages(case, model, flow, scale),
                 "backlog": backlog(scenario, flow, ended, scale)}
         if flow.has_replies and not flow.partition:
             seen["frequent failures"] = frequent_failures(scenario, flow, ended, scale)
@@ -166,12 +182,14 @@ def verdict_matches_recurring_trouble(case: Case) -> Iterator[str]:
 
 @law()
 def prompt_service_has_quorum(case: Case) -> Iterator[str]:
-    """If every request of a writing Raft client succeeds within 1 s, the run has no harm that needs a missing leader."""
+    """If every request of a writing Raft client succeeds within 1 s, the run has no harm that needs a missing leader.
+    If that holds for all clients, the cluster also survived."""
     model = model_of(case)
-    require(any(flow.kind == "propose" and all(one.ok and one.ended - one.sent < HEALTHY_MS or model.end - one.sent < HEALTHY_MS
-                                               for one in flow.requests if one.sent >= model.warm(flow).high)
-                for flow in model.flows))
-    for harm in sorted(harms(case.result()) & {"not-survived", "no-leader", "long-outage"}):
+    prompt = [flow for flow in model.flows if all(one.ok and one.ended - one.sent < HEALTHY_MS or model.end - one.sent < HEALTHY_MS
+                                                  for one in flow.requests if one.sent >= model.warm(flow).high)]
+    require(any(flow.kind == "propose" for flow in prompt))
+    impossible = {"no-leader", "long-outage", *["not-survived"] * (len(prompt) == len(model.flows))}
+    for harm in sorted(harms(case.result()) & impossible):
         yield f"every request succeeds promptly, but the run has the harm {harm}"
 
 
