@@ -132,5 +132,5 @@ expect "a run with many actions passes" 0 run_timeline "$(entry 5 pause '"n2"' '
     --set 'chaos=[{"every": "1s", "do": "pause", "node": "n3", "for": "10ms", "until": "20500ms"}]'
 tells "  and lists only the first" "16 more"
 
-holds "an action that reports no change can be left out" \
+holds "an action that reports no change can be left out, and a repair does the same as \"for\"" \
     python3 -B tests/drawn/action_laws.py "$program" "$folder/laws" 1 "$(few_or_all 16 60)"

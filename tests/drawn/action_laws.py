@@ -1,23 +1,25 @@
-"""Checks on random incidents that an action which reports no change can be left out.
+"""Checks on random incidents that an action which reports no change can be left out, and that a repair equals `for`.
 
-usage: action_laws.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Each incident gets further steps that often have nothing to do: it repeats its own, and repairs a node."""
+usage: action_laws.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]"""
 import random
 import re
 import sys
 from collections.abc import Iterator
 
+from incident_edits import small_incident, with_raft
 from incident_faults import random_fault
 from laws.case import Case, require
 from laws.runner import law, main
 from scenario_facts import Json, controller_names, is_rolling, ms, pace_ms, parse_ms
 
+REPAIRS = {"crash": "restart", "stop": "restart", "pause": "resume", "isolate": "reconnect"}
 # These records show what the nodes do. The others also describe the actions themselves.
 COMPARED = re.compile(r'^\{"at_ns":(\d+),("record":"(?:sent|delivered|term|became_leader|started|crashed|committed|applied)".*)',
                       re.MULTILINE)
 
 
 def with_overlapping_steps(chance: random.Random, scenario: Json) -> Json:
+    """Adds steps that often have nothing to do: repeats of the incident's own, a repair and another fault."""
     steps = [step for step in scenario["timeline"] if not is_rolling(step)]
     require(steps)
     repair = {"do": chance.choice(["restart", "resume", "reconnect", "heal"]), "node": chance.choice(controller_names(scenario))}
@@ -47,6 +49,20 @@ def idle_action_can_be_left_out(case: Case) -> Iterator[str]:
     without = scenario | {"timeline": [other for other in scenario["timeline"] if other is not step]}
     if behaviour(case, "with", scenario) != behaviour(case, "without", without):
         yield f"{step['do']} ({step['id']}) reports no change, but the nodes behave differently without it"
+
+
+@law(*REPAIRS)
+def repair_equals_for(case: Case) -> Iterator[str]:
+    """Ending a fault with restart, resume or reconnect does the same as its `for`."""
+    # A restart kills a leader that is still handing over, while the end of `for` lets it go on.
+    scenario = with_raft(small_incident(case.seed, REPAIRS), {"stop_hands_over": False})
+    fault = scenario["timeline"][0]
+    repair = {"at": ms(parse_ms(fault["at"]) + parse_ms(fault["for"])), "do": REPAIRS[fault["do"]],
+              "node": f"same-as:{fault['id']}", "optional": True}
+    repaired = scenario | {"timeline": [{key: value for key, value in fault.items() if key != "for"}, repair]}
+    case.count(fault["do"], scenario)
+    if behaviour(case, "for", scenario) != behaviour(case, "repaired", repaired):
+        yield f"{repair['do']} does not end the {fault['do']} as its `for` does"
 
 
 if __name__ == "__main__":

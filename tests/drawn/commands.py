@@ -2,7 +2,7 @@
 import json
 
 from laws.case import Case, CommandFailed
-from scenario_facts import Json
+from scenario_facts import Json, controller_names
 
 REFUSED = 2
 
@@ -20,6 +20,11 @@ def exit_status(case: Case, *words: str) -> int:
 
 def json_output(case: Case, *words: str) -> Json:
     return json.loads(case.command(*words, "--jobs", "1", "--format", "json"))
+
+
+def can_be_tuned(scenario: Json) -> bool:
+    """`tune` refuses a cluster whose quorum would not survive a crash."""
+    return len(controller_names(scenario)) >= 3
 
 
 def set_flags(changes: list[str]) -> list[str]:

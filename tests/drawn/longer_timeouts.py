@@ -6,7 +6,7 @@ fault, which hits several nodes and begins after the first election."""
 import sys
 from collections.abc import Iterator
 
-from incident_edits import small_incident, with_scaled_timeout
+from incident_edits import small_incident, with_raft, with_scaled_timeout
 from incidents import with_calm_end
 from laws.case import Case, require
 from laws.runner import law, main
@@ -24,6 +24,8 @@ def longer_timeouts_hide_no_lost_quorum(case: Case) -> Iterator[str]:
     scenario = small_incident(case.seed, KAFKA_KINDS if case.has_topics else RAFT_KINDS)
     fault = scenario["timeline"][0]
     if not case.has_topics:
+        # A stopped leader would stay in the quorum while it hands over, which may take a whole timeout.
+        scenario = with_raft(scenario, {"stop_hands_over": False})
         fault["at"] = ms(parse_ms(fault["at"]) + ELECTED_AFTER * factor * election_timeout_ms(scenario))
         if fault["node"] == "majority":
             voters = controller_names(scenario)

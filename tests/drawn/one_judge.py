@@ -6,7 +6,7 @@ import shlex
 import sys
 from collections.abc import Iterator
 
-from commands import json_output, set_flags
+from commands import can_be_tuned, json_output, set_flags
 from incident_edits import small_incident, with_raft, with_scaled_timeout
 from laws.case import Case, require
 from laws.runner import law, main
@@ -50,7 +50,9 @@ def gates_judge_alike(case: Case) -> Iterator[str]:
 @law()
 def advice_is_not_worse(case: Case) -> Iterator[str]:
     """`compare` rates neither the top fix of `explain` nor the choice of `tune` as worse than leaving the scenario as it is."""
-    file = case.save("b", incident_and_change(case.seed)[1])
+    scenario = incident_and_change(case.seed)[1]
+    require(can_be_tuned(scenario))
+    file = case.save("b", scenario)
     fixes = [set_flags(one["set"]) for one in json_output(case, "explain", file)["advice"] if one["helps"]]
     tuned = json_output(case, "tune", file, "--budget", "200ms")
     advised = {"explain": fixes[0] if fixes else [],

@@ -7,7 +7,7 @@ import shlex
 import sys
 from collections.abc import Iterator
 
-from commands import json_output, set_flags
+from commands import can_be_tuned, json_output, set_flags
 from incident_edits import small_incident
 from incidents import cut_short, with_objectives
 from laws.case import Case
@@ -85,7 +85,7 @@ def objective_has_one_answer(case: Case) -> Iterator[str]:
     scenario = incident_with_one_objective(case)
     results, advice = results_of_commands(case, scenario), []
     case.count(answer(results["sweep"])[0], scenario)
-    if case.seed % TURNS == TUNE:
+    if case.seed % TURNS == TUNE and can_be_tuned(scenario):
         tuned = json_output(case, "tune", "b.json", "--budget", "10ms", "--runs", "5")
         results["tune"] = next(one for one in tuned["candidates"] if one["present"])
         if tuned["verdict"] in ("keep", "change"):

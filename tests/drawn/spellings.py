@@ -1,7 +1,7 @@
 """Checks that two ways of writing the same scenario get the same verdict and advice from every command.
 
 usage: spellings.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Each Raft incident gets a further fault in two spellings, such as a cut link and a link with 100 % loss. Consecutive seeds
+Each Raft incident has a crash, and a second fault in two spellings, such as a cut and 100 % loss. Consecutive seeds
 go through all pairs in equivalent_pairs. The cluster is etcd, whose settings the commands change."""
 import json
 import random
@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
-from incident_edits import LOST_NODE, raft_seed, small_incident, with_raft
+from incident_edits import raft_seed, small_incident, with_raft
 from laws.case import Case
 from laws.runner import law, main
 from scenario_facts import Json, node_names
@@ -99,9 +99,10 @@ def answers(case: Case, side: str, scenario: Json) -> dict[str, str]:
 @law("equal hashes")
 def spelling_changes_no_answer(case: Case) -> Iterator[str]:
     """Two ways to write a fault get the same verdict and advice from every command."""
-    scenario = with_raft(small_incident(raft_seed(case.seed), LOST_NODE), {"preset": case.chance.choice(["etcd-3.4", "etcd-3.6"])})
+    scenario = with_raft(small_incident(raft_seed(case.seed), ["crash"]), {"preset": case.chance.choice(["etcd-3.4", "etcd-3.6"])})
     scenario["cluster"]["step"] = "1ms"  # This makes a factor equal to an added time.
     scenario |= {"clients": [], "duration": "20s"}  # Unlike a cut, `isolate` also cuts off the clients.
+    scenario["network"]["transport"] = "messages"  # Over TCP, the two spellings may draw other delays.
     scenario["timeline"][0] |= {"at": "13s", "for": "4s"}
     pairs = list(equivalent_pairs(case.chance, node_names(scenario)).items())
     kind, fragments = pairs[(case.seed - 1) % len(pairs)]

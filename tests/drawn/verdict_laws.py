@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
+from commands import can_be_tuned
 from incident_edits import LOST_NODE, small_incident, with_raft, with_scaled_timeout
 from laws.case import Case
 from laws.runner import law, main
@@ -98,7 +99,7 @@ def commands(scenario: Json, cluster: str, factor: float) -> list[Command]:
         Command("study", f"compare a.json --matrix {timeouts} --runs 10 --jobs 1", MARKDOWN + PAGE, is_gate=False),
         Command("study --strict", f"compare a.json --matrix {timeouts} --runs 10 --strict --jobs 1"),
         Command("baseline check", f"baseline check a.json {change} --jobs 1"),
-        Command("tune", "tune a.json --runs 5 --budget 1ms --stall 2s --jobs 1"),
+        *[Command("tune", "tune a.json --runs 5 --budget 1ms --stall 2s --jobs 1")] * can_be_tuned(scenario),
         Command("explore", "explore a.json --runs 2 --jobs 1"),
     ]
 
