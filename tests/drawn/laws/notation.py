@@ -3,7 +3,7 @@ import json
 import re
 from collections.abc import Iterator
 
-from incidents import with_calm_end, with_recurring_fault
+from incidents import random_incident, with_calm_end, with_recurring_fault
 from laws.case import Case, require
 from laws.reading import changed_results, harms
 from laws.runner import law
@@ -97,7 +97,7 @@ def itemised(scenario: Json, result: Json) -> Json:
 def repeated_actions_equal_items(case: Case) -> Iterator[str]:
     """A roll or a `chaos` item gives the same results as its actions written one by one, also with a `max_down` that
     is never reached. A roll that did not finish has no such list."""
-    scenario = case.incident
+    scenario = random_incident(case.seed, ["rolling"]) if case.seed % 8 in (2, 3) else case.incident
     if not any(map(is_rolling, scenario["timeline"])):
         require(case.seed % 8 < 2)
         scenario = with_recurring_fault(scenario)

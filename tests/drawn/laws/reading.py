@@ -76,9 +76,18 @@ def harms(run: Json) -> set[str]:
     return set(names) - {"fault-not-fired"}
 
 
+def length_or_endless(result: Json, name: str) -> float:
+    """Like `figure`, but an unfinished wait is infinite too. Its metric only tells when raftsim stopped waiting.
+    docs/measures.md: "An outage that outlasts this extra time counts as endless"
+    """
+    subject = {"client.wait_ms": "client", "partition.longest_outage_ms": "writes"}.get(name)
+    is_endless = any(row["subject"] == subject and row["ended"] == "never" for row in result["outages"])
+    return math.inf if is_endless else figure(result, name)
+
+
 def changed_figures(before: Json, after: Json, names: Iterable[str], slack_ms: float = ROUNDING_MS) -> Iterator[str]:
     for name in names:
-        old, new = figure(before, name), figure(after, name)
+        old, new = length_or_endless(before, name), length_or_endless(after, name)
         if old != new and abs(old - new) > (slack_ms if name.endswith("_ms") else 0):
             yield f"{name} changes from {old:g} to {new:g}"
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from incident_faults import NEED_TCP
 from laws.case import Case, require
-from laws.reading import FIGURES, ROUNDING_MS, cell, changed_results, figure, leader_outages
+from laws.reading import FIGURES, ROUNDING_MS, cell, changed_results, figure, leader_outages, length_or_endless
 from laws.runner import law
 from scenario_facts import Json, actions_of, is_rolling, ms, parse_ms, waits_for_health
 
@@ -92,9 +92,6 @@ def time_scales(case: Case) -> Iterator[str]:
     """Doubling every time in a Raft scenario doubles every duration and keeps every count. The scenario gets short
     timeouts, and no TCP, redials or held requests, whose timers are fixed or random. So is the interval of a waiting roll.
     docs/reference.md: "raftsim checks every 100 ms."
-
-    A wait that never ends has no length to compare.
-    docs/measures.md: "An outage that outlasts this extra time counts as endless"
     """
     require(not case.has_topics and not actions_of(case.incident) & NEED_TCP and not waits_for_health(case.incident))
     scenario: Json = case.copy() | {"network": {"transport": "messages", "latency": "1ms"}, "disk": {"fsync": "2ms"}}
@@ -108,8 +105,7 @@ def time_scales(case: Case) -> Iterator[str]:
                                    "check_quorum": case.chance.random() < 0.5}
     doubled = json.loads(re.sub(r'"(\d+)ms"', lambda time: f'"{2 * int(time[1])}ms"', json.dumps(scenario)))
     normal, slow = case.run("normal", scenario), case.run("doubled", doubled)
-    is_endless = all(any(row["ended"] == "never" for row in result["outages"]) for result in (normal, slow))
-    for name in [name for name in FIGURES if name != "client.wait_ms" or not is_endless]:
-        expected = figure(normal, name) * (2 if name.endswith("_ms") else 1)
-        if expected != figure(slow, name) and abs(expected - figure(slow, name)) > ROUNDING_MS:
+    for name in FIGURES:
+        expected, found = length_or_endless(normal, name) * (2 if name.endswith("_ms") else 1), length_or_endless(slow, name)
+        if expected != found and abs(expected - found) > ROUNDING_MS:
             yield f"{name} changes from {figure(normal, name):g} to {figure(slow, name):g}"
