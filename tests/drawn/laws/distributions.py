@@ -158,7 +158,7 @@ def no_client_keeps_elections(case: Case) -> Iterator[str]:
     docs/measures.md: "A hung, slow or full disk, a slow processor and lost appends may not stop a leader that has nothing
     to write."
     """
-    idle = case.incident | {"clients": []}
+    idle: Json = case.incident | {"clients": []}
     if actions_of(case.incident) & NEED_LOAD:
         sides = sweeps(case, {"incident": case.incident, "changed": idle}, range(1, 1 + FIRST_RUNS))
         require(sum(values(sides[1], "failover_ms")) > sum(values(sides[0], "failover_ms")))

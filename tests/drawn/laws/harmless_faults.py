@@ -19,8 +19,10 @@ def run_with_fault(case: Case, scenario: Json, fault: Json, name: str = "harmles
 
 
 def election_times(result: Json) -> list[float]:
-    return sorted(episode["at_ms"] + episode["total_ms"] for episode in result["episodes"] + partition_episodes(result)
-                  if episode.get("total_ms") is not None)
+    """Returns when each election ended, and how long it took to tell the brokers."""
+    episodes = [episode for episode in result["episodes"] + partition_episodes(result) if episode.get("total_ms") is not None]
+    return sorted(episode["at_ms"] + episode["total_ms"] for episode in episodes) + \
+        sorted(episode.get("publish_ms") or 0 for episode in episodes)
 
 
 def late_ends(result: Json) -> list[float]:

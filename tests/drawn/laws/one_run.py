@@ -36,7 +36,8 @@ def availability_adds_up(case: Case) -> Iterator[str]:
     reports/methods.md: "Waits for a healthy cluster postpone the end of `duration`, but shares and rates divide by the
     written one."
     """
-    result, duration = case.result(), parse_ms(case.incident["duration"])
+    result = case.result()
+    duration = min(parse_ms(case.incident["duration"]), result["simulated_ms"])  # A broken safety rule stops the run.
     require(lists_all_outages(result))
     end = duration + result.get("lengthened_ms", 0)
     down = min(duration, sum(min(end, row_end_ms(row)) - min(end, row["start_ms"])

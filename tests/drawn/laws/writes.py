@@ -71,7 +71,7 @@ def may_lose_only_controllers(case: Case, leader: str | None, outage: Outage) ->
     others = set(broker_names(case.incident)) - {leader}
     separated: set[str] = set()
     active = actions_during(case, outage, SILENCING)
-    for action in active:
+    for action in (action for action in active if (action["end_ms"] or math.inf) > outage.start_ms):
         if action["at_ms"] <= outage.start_ms and action["do"] == "isolate" and leader in action["nodes"]:
             separated |= others - set(action["nodes"])
         elif action["at_ms"] <= outage.start_ms and action["do"] == "cut" and leader in action["from"]:
