@@ -53,6 +53,8 @@ def outsider_crash_changes_nothing(case: Case) -> Iterator[str]:
     before = case.run("before", scenario)
     after = case.run("crash", with_steps(scenario, outsider_down_during(scenario, before["outages"])))
     require(same_events(before, after))
+    # A role such as "follower" may pick the outsider in one run, and a member in the other.
+    require(all(OUTSIDER not in (action.get("nodes") or []) for action in before["actions"]))
     yield from changed_results(before, after)
 
 
