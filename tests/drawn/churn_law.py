@@ -14,16 +14,9 @@ from collections.abc import Iterator
 from incident_edits import LOST_NODE, small_incident, with_raft
 from laws.case import Case, require
 from laws.runner import law, main
-<<<<<<< HEAD
-from scenario_facts import Json
-
-KRAFT = ["kraft-3.9", "kraft-4.0", "kraft-4.3"]
-RUNS = ["--runs", "10", "--jobs", "1"]  # the fewest seeds on which the sign test can reject
-=======
 from scenario_facts import Json, broker_names, ms, parse_ms
 
 SEEDS = range(1, 11)  # the fewest seeds on which the sign test can reject
->>>>>>> f24d8acb5 (Put the stand-alone laws on the one generator and runner)
 LIMIT = 4
 EXCLUDING_HARMS = {"term-churn", "safety", "no-leader", "partitions-down"}
 
