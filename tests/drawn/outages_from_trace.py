@@ -53,8 +53,11 @@ class Cluster:
         elif kind == "became_leader":
             self.first_index[node] = record["index"]
         elif kind == "committed" and record["index"] >= self.first_index.get(node, math.inf):
-            self.leaders[None] = node, term
-            del self.first_index[node]
+            # reports/methods.md: "A new leader that can reach a voter in a higher term works only once it commits a command"
+            contested = any(self.terms[voter] > term for voter in self.reachable() & set(self.voters))
+            if not contested or record["index"] > self.first_index[node] or record["index"] > record["before"] + 1:
+                self.leaders[None] = node, term
+                del self.first_index[node]
         elif kind == "partition_led":
             self.leaders[self.partitions[record["partition"]]] = node, term
         elif kind == "partition_left":

@@ -99,25 +99,39 @@ def follower_fault_is_no_failover(case: Case) -> Iterator[str]:
             yield f"{leader} led and the fault hit {' '.join(hit)}, but the list has {outage}"
 
 
-@law()
-def leader_changes_are_counted(case: Case) -> Iterator[str]:
-    """`leader_changes` and `partition.leader_changes` count how often another node took over. A Raft leader takes over
-    when it first commits an entry of its term."""
+def leader_changes(case: Case, skips_contested: bool) -> Counter[str]:
+    """Counts how often another node took over. A contested Raft leader has committed only its first entry, and some node is
+    in a higher term."""
     elected: dict[str, tuple[int, int]] = {}  # This maps a new Raft leader to its term and first index.
     leaders: dict[int | None, str] = {}
     changes: Counter[str] = Counter()
-    for record in case.records("became_leader", "committed", "partition_led"):
-        node, partition = record["node"], record.get("partition")
-        if record["record"] == "became_leader":
+    highest_term = 0
+    for record in case.records("term", "became_leader", "committed", "partition_led"):
+        kind, node, partition = record["record"], record["node"], record.get("partition")
+        takes_over = partition is not None and is_measured(case, partition)
+        if kind == "term":
+            highest_term = max(highest_term, record["term"])
+        elif kind == "became_leader":
             elected[node] = record["term"], record["index"]
-            continue
-        if partition is not None:
-            takes_over = is_measured(case, partition)
-        elif takes_over := node in elected and elected[node][0] == record["term"] and elected[node][1] <= record["index"]:
-            del elected[node]
+        elif kind == "committed" and node in elected and elected[node][0] == record["term"]:
+            takes_over = record["index"] >= elected[node][1] + (skips_contested and highest_term > record["term"])
+            if takes_over:
+                del elected[node]
         if takes_over:
             changes["leader_changes" if partition is None else "partition.leader_changes"] += leaders.get(partition, node) != node
             leaders[partition] = node
+    return changes
+
+
+@law()
+def leader_changes_are_counted(case: Case) -> Iterator[str]:
+    """`leader_changes` and `partition.leader_changes` count how often another node took over. A Raft leader takes over
+    when it first commits an entry of its term. A contested one may not count.
+    reports/methods.md: "A new leader that can reach a voter in a higher term works only once it commits a command or
+    survives an election timeout."
+    """
+    most = leader_changes(case, skips_contested=False)
     for name in ("leader_changes", "partition.leader_changes"):
-        if figure(case.result(), name) != changes[name]:
-            yield f"{name} is {figure(case.result(), name)}, but the trace has {changes[name]}"
+        found = figure(case.result(), name)
+        if found != most[name] and not leader_changes(case, skips_contested=True)[name] <= found <= most[name]:
+            yield f"{name} is {found}, but the trace has {most[name]}"
