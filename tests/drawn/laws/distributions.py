@@ -68,7 +68,9 @@ def later_incident_is_alike(case: Case) -> Iterator[str]:
     later: Json = case.copy() | {"duration": ms(parse_ms(case.incident["duration"]) + 24000)}
     for fault in later["timeline"]:
         fault["at"] = ms(parse_ms(fault["at"]) + 24000)
-    yield from changes(case, later, [*ELECTION_FIGURES, "client.wait_ms", ANY_HARM])
+    names = [*ELECTION_FIGURES, "client.wait_ms", ANY_HARM]
+    if any(changes(case, later, names)):  # Other laws share the incident's sweep, but a fair comparison needs equal durations.
+        yield from differences(case, {"longer": case.incident | {"duration": later["duration"]}, "changed": later}, names)
 
 
 @law()
