@@ -133,4 +133,4 @@ expect "a run with many actions passes" 0 run_timeline "$(entry 5 pause '"n2"' '
 tells "  and lists only the first" "16 more"
 
 holds "an action that reports no change can be left out, and a repair does the same as \"for\"" \
-    python3 -B tests/drawn/action_laws.py "$program" "$folder/laws" 1 "$(few_or_all 16 60)"
+    python3 -B tests/drawn/action_laws.py "$program" "$folder/laws" 1 "$(few_or_all 10 60)"

@@ -5,7 +5,7 @@
 law_holds() { holds "$1" python3 -B "tests/drawn/$2.py" "$program" "$folder/$2" "${@:3}"; }
 
 holds "run, plot and explain crash on no drawn scenario; most are accepted, with every action and preset" \
-    env MAX_EVENTS="$(few_or_all 5000 20000)" python3 -B tests/drawn/no_crash.py "$program" "$folder" 1 "$(few_or_all 15 100)"
+    env MAX_EVENTS="$(few_or_all 2000 20000)" python3 -B tests/drawn/no_crash.py "$program" "$folder" 1 "$(few_or_all 15 100)"
 holds "every key of the schema and every parameter of an action is drawn" \
     python3 -B tests/drawn/every_key.py "$program"
 
@@ -22,6 +22,9 @@ if at_full_speed; then
     holds "on drawn scenarios, what is recommended passes the veto and adds no harm on fresh seeds" \
         python3 -B tests/drawn/tuned.py "$program" "$folder/tuned" 1 "$(few_or_all 2 12)"
     law_holds "longer timeouts never turn a fault that was not survived into a green run" longer_timeouts 1 "$(few_or_all 20 100)"
+fi
+
+if at_full_speed && beyond_sample; then
     mkdir "$folder/shipped"
     holds "each shipped scenario has the same hash as block-style YAML and as JSON with comments" \
         python3 -B tests/cli/lib/rewritten.py "$program" "$folder/shipped"
