@@ -99,6 +99,13 @@ bool fault_hits_message_kinds(const struct deed *fault, uint64_t kinds)
     return !chosen || chosen & kinds;
 }
 
+bool fault_hits_every_message(const struct cluster_state *cluster, const struct deed *fault)
+{
+    const struct item *item = &cluster->scenario->items[fault->item];
+    const uint64_t *probability = item_param(item, "probability", FIELD_PROBABILITY);
+    return !probability || !item_param_is_given(item, "probability") || *probability == UINT64_MAX;
+}
+
 /* Checks the query's filters that do not depend on time, node or link. */
 static bool matches_action_filters(const struct deed *fault, const struct fault_query *query)
 {

@@ -28,6 +28,7 @@ struct replica_group {
     uint16_t leader;        /* the leader's broker id */
     uint16_t replicas, isr; /* bit masks, with one bit per replica position */
     uint16_t min_insync;    /* the minimum size of the ISR */
+    uint16_t elr;           /* the eligible leader replicas, which have left the ISR */
 };
 
 #define PARTITION_HEALTH_RECORDS                                                                   \
@@ -62,7 +63,7 @@ enum leader_state leader_state(const struct partition_health *health,
                                const struct replica_group *group);
 
 /* Returns true if some replica could lead and acknowledge records once the failed replicas have
- * left the ISR. */
+ * left the ISR. It must be electable, and reach the controllers. */
 bool partition_can_fail_over(const struct partition_health *health,
                              const struct cluster_state *cluster,
                              const struct replica_group *group);

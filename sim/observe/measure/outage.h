@@ -46,6 +46,8 @@ struct outage {
 bool outage_next(const struct measures *measures, uint32_t subjects, struct outage *outage);
 /* Returns the time of the repair that the outage lasted until (repair.h, wait_repair.h), or 0. */
 uint64_t outage_repaired_ns(const struct measures *measures, const struct outage *outage);
+/* Returns the nodes whose faults concern the outage (concern.h). */
+struct raft_set nodes_behind_outage(const struct measures *measures, const struct outage *outage);
 /* Like outage_next, but skips the outages that did not last until a repair. */
 bool outage_next_until_repaired(const struct measures *measures, uint32_t subjects,
                                 struct outage *outage);

@@ -100,8 +100,8 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
 static struct replica_group group_of(const struct partition_episodes *episodes, uint32_t partition)
 {
     const struct partition_state *state = &episodes->states[partition];
-    return (struct replica_group){partition, state->leader, state->replicas, state->isr,
-                                  state->min_insync};
+    return (struct replica_group){partition,  state->leader,     state->replicas,
+                                  state->isr, state->min_insync, state->elr};
 }
 
 /* A leader that was given up may not know it, but its followers turn to the next one. If it is
@@ -355,6 +355,7 @@ static void metadata_changed(struct partition_episodes *episodes,
     uint64_t *now = episodes->tally.now;
     state->replicas = is->replicas;
     state->isr = is->isr;
+    state->elr = is->elr;
     state->min_insync = (uint16_t)least;
     now[COUNT_ISR_SHRINKS] += record->detail == METADATA_ISR_SHRINK;
     now[COUNT_ISR_EXPANDS] += record->detail == METADATA_ISR_EXPAND;

@@ -93,15 +93,15 @@ static void observe_outcome(void *state, const struct cluster_state *cluster,
         if (one->acks != ACKS_NONE)
             add_outcome(requests, (struct flow_id){one->client, FLOW_COMMANDS}, one->first_ns,
                         record->kind == RECORD_ACKED &&
-                            !record_needed_repair(requests->service, one),
+                            !repair_of_record_ns(requests->service, one),
                         &requests->service->partitions[one->partition]);
         return;
     }
     const struct call *call = witness_call(cluster, record);
     if (call->client)
-        add_outcome(
-            requests, (struct flow_id){call->client, call->kind}, call_sent_ns(cluster, call),
-            record->detail == CALL_OK && !call_needed_repair(requests->service, call), NULL);
+        add_outcome(requests, (struct flow_id){call->client, call->kind},
+                    call_sent_ns(cluster, call),
+                    record->detail == CALL_OK && !repair_of_call_ns(requests->service, call), NULL);
 }
 
 void requests_open(struct requests *requests, const struct measures *measures)
