@@ -107,7 +107,7 @@ none=${start//?/0}
 gitlab_push()
 {
     env -i PATH="$PATH" RAFTSIM="$RAFTSIM" JUNIT=$JUNIT RAFTSIM_{PRESET=$RAFTSIM_PRESET,SETTINGS=$RAFTSIM_SETTINGS} \
-        RAFTSIM_SOURCE=../action CI_PIPELINE_SOURCE=push CI_DEFAULT_BRANCH=main CI_COMMIT_BRANCH=feature \
+        RAFTSIM_CHECK_LAWS=1 RAFTSIM_SOURCE=../action CI_PIPELINE_SOURCE=push CI_DEFAULT_BRANCH=main CI_COMMIT_BRANCH=feature \
         CI_COMMIT_REF_PROTECTED=false CI_COMMIT_SHA="$(git rev-parse HEAD)" CI_COMMIT_BEFORE_SHA="$1" "${@:2}" \
         sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"
 }

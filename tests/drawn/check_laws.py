@@ -7,10 +7,9 @@ is broken, if it never applied, or if raftsim refused a scenario. A seed that te
 import sys
 
 # Importing a file registers its laws.
-from laws import (against_trace, client_figures, client_harms, distributions, harmless_faults, judging, one_run,
-                  outage_harms, outputs, recomputed_outages, run_length, term_churn, two_runs)
-from laws import against_twin
-from laws import bystanders, like_clusters, limits, notation, recounts, sweeps, windows
+from laws import (against_trace, against_twin, bystanders, client_figures, client_harms, distributions, harmless_faults,
+                  judging, like_clusters, limits, notation, one_run, outage_harms, outputs, recomputed_outages, recounts,
+                  run_length, sweeps, term_churn, two_runs, windows)
 from laws.runner import main
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from laws.case import VERDICTS
+from laws.case import ENVIRONMENT, VERDICTS
 
 TOP = Path(__file__).resolve().parents[2]
 KNOWN_BUGS, RIGHT_ANSWERS = TOP / "tests/known-bugs", TOP / "tests/right-answers"
@@ -43,8 +43,10 @@ def is_right(program: Path, case: Listed) -> bool:
         file = case.path.with_suffix(".json")
         if verb == "merge":
             scenario, file = file, Path(folder) / "runs.db"
-            subprocess.run([program, "sweep", scenario, "--seeds", "1..1", "--store", file], capture_output=True, check=False)
-        ran = subprocess.run([program, verb, file, "--format", "json", *flags], capture_output=True, text=True, check=False)
+            subprocess.run([program, "sweep", scenario, "--seeds", "1..1", "--store", file],
+                           env=ENVIRONMENT, capture_output=True, check=False)
+        ran = subprocess.run([program, verb, file, "--format", "json", *flags],
+                             env=ENVIRONMENT, capture_output=True, text=True, check=False)
     if ran.returncode not in VERDICTS:
         raise ValueError(f"raftsim exited with {ran.returncode}: {ran.stderr}")
     as_string = ["--raw-input", "--slurp"] if "text" in flags else []

@@ -4,7 +4,6 @@ usage: one_tally.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Even seeds have topics. No scenario has `sweep.expect`, which does not decide a study's status."""
 import json
 import math
-import os
 import random
 import re
 import subprocess
@@ -12,7 +11,7 @@ import sys
 from collections.abc import Iterator
 
 from incidents import random_incident, with_loose_ends
-from laws.case import Case
+from laws.case import ENVIRONMENT, Case
 from laws.runner import law, main
 from scenario_facts import Json, ordinary_failover_ms
 
@@ -46,9 +45,8 @@ def runs_are_tallied_alike(case: Case) -> Iterator[str]:
     file = case.save("s", judged_scenario(case.seed))
 
     def run(command: str, *flags: str) -> subprocess.CompletedProcess[str]:
-        # PATH is unusable, because gnuplot would take most of the time.
         return subprocess.run([case.program, command, file, "--runs", "3", "--jobs", "1", *flags], cwd=case.folder,
-                              env=os.environ | {"PATH": "/nonexistent"}, capture_output=True, text=True, check=False)
+                              env=ENVIRONMENT, capture_output=True, text=True, check=False)
 
     sweep, test = run("sweep", "--format", "json"), run("test", "--format", "json")
     report, study = run("report", "--out", "report"), run("report", "--out", "study", "--matrix", "name=law")

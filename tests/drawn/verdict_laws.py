@@ -18,7 +18,7 @@ from xml.etree import ElementTree
 
 from commands import can_be_tuned
 from incident_edits import LOST_NODE, small_incident, with_raft, with_scaled_timeout
-from laws.case import Case
+from laws.case import ENVIRONMENT, Case
 from laws.runner import law, main
 from scenario_facts import Json, has_topics
 
@@ -105,9 +105,7 @@ def commands(scenario: Json, cluster: str, factor: float) -> list[Command]:
 
 
 def call(program: str, line: str, folder: Path) -> subprocess.CompletedProcess[str]:
-    """PATH is unusable, because gnuplot would take most of the time."""
-    return subprocess.run([program, *shlex.split(line)], cwd=folder, capture_output=True, text=True, check=False,
-                          env={"PATH": "/nonexistent"})
+    return subprocess.run([program, *shlex.split(line)], cwd=folder, capture_output=True, text=True, check=False, env=ENVIRONMENT)
 
 
 def one_line(text: str) -> str:

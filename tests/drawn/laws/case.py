@@ -16,6 +16,8 @@ from scenario_facts import Json, has_topics, is_rolling
 VERDICTS = {0, 1, 3, 4, 6}  # These are the exit statuses of a command that ran.
 HUNG_SECONDS = 120
 FEATURES = ("Raft", "Kafka", "consumers", "chaos")  # `Case.count` counts these.
+# raftsim checks the laws of a single run. PATH is unusable, because gnuplot would take most of the time.
+ENVIRONMENT = os.environ | {"RAFTSIM_CHECK_LAWS": "1", "PATH": "/nonexistent"}
 
 
 class CommandFailed(Exception):
@@ -48,9 +50,9 @@ class Case:
         self.has_topics = has_topics(self.incident)
 
     def command(self, *words: str) -> str:
-        """Runs raftsim and returns its output. PATH is unusable, because gnuplot would take most of the time."""
+        """Runs raftsim and returns its output."""
         try:
-            ran = subprocess.run([self.program, *words], cwd=self.folder, env=os.environ | {"PATH": "/nonexistent"},
+            ran = subprocess.run([self.program, *words], cwd=self.folder, env=ENVIRONMENT,
                                  capture_output=True, text=True, check=False, timeout=HUNG_SECONDS)
         except subprocess.TimeoutExpired as error:
             raise CommandFailed(f"{' '.join(words)} hung") from error
