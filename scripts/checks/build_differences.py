@@ -175,6 +175,14 @@ def csv_differences(old: str, new: str) -> Iterator[str]:
     yield from value_differences("", before, after, False)
 
 
+def trace_differences(old: list[Any], new: list[Any]) -> Iterator[str]:
+    """Reports a kind of record that only one trace has in one line, so that it does not shift all later records."""
+    old_kinds, new_kinds = ({record["record"] for record in trace} for trace in (old, new))
+    yield from (f"records {kind}: {'no longer' if kind in old_kinds else 'newly'} written" for kind in sorted(old_kinds ^ new_kinds))
+    yield from value_differences("", [record for record in old if record["record"] in new_kinds],
+                                 [record for record in new if record["record"] in old_kinds], False)
+
+
 def data_differences(old: dict[str, Output], new: dict[str, Output], timed: bool) -> Iterator[str]:
     """Yields a line "OUTPUT: FORMAT PATH: CHANGE" for each difference, or "OUTPUT: CHANGE" for a whole output."""
     for name in old | new:
@@ -190,6 +198,9 @@ def data_differences(old: dict[str, Output], new: dict[str, Output], timed: bool
                 lines = iter([f"{before.source} -> {after.source}"])
             elif before.format == "csv":
                 lines = csv_differences(before.source, after.source)
+            elif before.format == after.format == "trace" and not timed and \
+                    all(isinstance(parse(one.source), list) for one in (before, after)):
+                lines = trace_differences(parse(before.source), parse(after.source))
             else:
                 lines = value_differences("", parse(before.source), parse(after.source), timed)
             yield from (f"{name}: {before.format} {line}" for line in lines)

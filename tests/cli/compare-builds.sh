@@ -68,6 +68,12 @@ expect "an entry that names a removal and a verdict allows them" 0 edited "$remo
 notices "it allows no other verdict" "$remove; ${warn/WARN/FAIL}" '"PASS" -> "FAIL"' "${intended[@]}"
 notices "each of its lines must match" "$warn" '[Named]: stdout 1: raftsim-sweep/1 .scenario: removed' "${intended[@]}"
 
+echo 'raftsim run raft.json --format trace' >"$folder/commands"
+printf '[Anything]\ndifference = .\n' >"$folder/intended"
+notices "no pattern allows a trace to lose a kind of record" '/"record":"term"/d' 'trace records term: no longer written' "${intended[@]}"
+printf '[New record]\ndifference = records more: newly written\n' >"$folder/intended"
+expect "a new kind of record shifts no other" 0 edited '5a{"at_ns":0,"record":"more"}' "${intended[@]}"
+
 echo 'raftsim run missing.json' >"$folder/commands"
 expect "a command that both builds refuse fails" 1 compare_with 'real "$@"' --commands "$folder/commands"
 tells "  and its error is shown" 'exit status 2:'
