@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 last=1
-! at_full_speed || last=$(few_or_all 2 7)
+! at_full_speed || last=$(few_or_all 2 10)
 holds "equal runs get equal verdicts and advice from every command" \
     python3 -B tests/drawn/spellings.py "$program" "$folder/pairs" 1 "$last"
 

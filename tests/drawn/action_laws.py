@@ -10,7 +10,8 @@ from incident_edits import small_incident, with_raft
 from incident_faults import random_fault
 from laws.case import Case, require
 from laws.runner import law, main
-from scenario_facts import Json, controller_names, is_rolling, ms, pace_ms, parse_ms
+from laws.variants import with_steps
+from scenario_facts import Json, controller_names, is_rolling, ms, node_names, pace_ms, parse_ms
 
 REPAIRS = {"crash": "restart", "stop": "restart", "pause": "resume", "isolate": "reconnect"}
 # These records show what the nodes do. The others also describe the actions themselves.
@@ -53,13 +54,24 @@ def idle_action_can_be_left_out(case: Case) -> Iterator[str]:
 
 @law(*REPAIRS)
 def repair_equals_for(case: Case) -> Iterator[str]:
-    """Ending a fault with restart, resume or reconnect does the same as its `for`."""
-    # A restart kills a leader that is still handing over, while the end of `for` lets it go on.
+    """Ending a fault with restart, resume or reconnect does the same as its `for`, unless a stopped node is still handing
+    over. The end of `for` lets it go on, but a restart does not.
+    docs/reference.md: "A node that is running is killed first."
+    """
     scenario = with_raft(small_incident(case.seed, REPAIRS), {"stop_hands_over": False})
     fault = scenario["timeline"][0]
-    repair = {"at": ms(parse_ms(fault["at"]) + parse_ms(fault["for"])), "do": REPAIRS[fault["do"]],
-              "node": f"same-as:{fault['id']}", "optional": True}
+    repair: Json = {"at": ms(parse_ms(fault["at"]) + parse_ms(fault["for"])), "do": REPAIRS[fault["do"]],
+                    "node": f"same-as:{fault['id']}", "optional": True}
     repaired = scenario | {"timeline": [{key: value for key, value in fault.items() if key != "for"}, repair]}
+    case.incident = scenario
+    hit = case.result()["actions"][0].get("nodes") or []
+    if fault["do"] == "stop":
+        require({record["node"] for record in case.records("crashed") if record["at_ms"] < parse_ms(repair["at"])} >= set(hit))
+    spared = [node for node in node_names(scenario) if node not in hit]
+    if spared and case.chance.random() < 0.5:  # The repair must leave another node's fault alone.
+        other = {"id": "other", "do": case.chance.choice(list(REPAIRS)), "node": case.chance.choice(spared),
+                 "at": ms(parse_ms(fault["at"]) + 1), "for": ms(parse_ms(fault["for"]) + pace_ms(scenario))}
+        scenario, repaired = with_steps(scenario, other), with_steps(repaired, other)
     case.count(fault["do"], scenario)
     if behaviour(case, "for", scenario) != behaviour(case, "repaired", repaired):
         yield f"{repair['do']} does not end the {fault['do']} as its `for` does"

@@ -45,6 +45,7 @@ def equivalent_pairs(chance: random.Random, nodes: list[str]) -> dict[str, list[
     loss, pause = {**cut, "do": "loss", "probability": 1}, make_fault("pause", node=node)
     slow = make_fault("slow", node=node, factor=ms), make_fault("slow", node=node, add=f"{ms - 1}ms")
     delay = make_fault("delay", from_=node, add=f"{ms}ms")
+    healed = chance.choice([pause, isolate, cut])
 
     def one_fragment_per_fault(when: Json, *faults: Json) -> list[Json]:
         """Returns a scenario fragment for each fault, with the timing `when`. Recurring faults go under "chaos"."""
@@ -58,7 +59,9 @@ def equivalent_pairs(chance: random.Random, nodes: list[str]) -> dict[str, list[
             "a default written out": one_fragment_per_fault(once, delay, {**delay, "probability": 1}),
             "a lasting cut": one_fragment_per_fault(lasting, cut, chance.choice([loss, isolate])),
             "a recurring cut": one_fragment_per_fault(recurring, cut, chance.choice([loss, isolate])),
-            "a recurring slowdown": one_fragment_per_fault({**recurring, "for": "1s"}, *slow)}
+            "a recurring slowdown": one_fragment_per_fault({**recurring, "for": "1s"}, *slow),
+            "for or heal": [*one_fragment_per_fault(once, healed),
+                            {"timeline": [lasting | healed, make_fault("heal", at=f"{5000 + ms}ms")]}]}
 
 
 def with_fragment(scenario: Json, fragment: Json) -> Json:
