@@ -105,7 +105,7 @@ class Model:
     end: float
 
     def warm(self, flow: Flow) -> Range:
-        """Returns when the flow's cold start ended. "A client's or partition's first wait belongs to the cold start if it
+        """Returns when the flow's cold start ended. "A client's or partition's first wait belongs to the cold start [...] if it
         succeeds within 3 s of the first election and before any fault, or at its next attempt"."""
         first = min((one.ended for one in flow.requests if one.ok), default=inf)
         if first <= self.elected + COLD_START_MS and first < self.first_action:

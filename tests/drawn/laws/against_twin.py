@@ -53,7 +53,8 @@ def is_tied_to_nodes(scenario: Json, outage: Json) -> bool:
 
 def needed_beyond_thresholds(twins: Twins, outage: Json) -> list[Repair]:
     """Returns the needed repairs that came after the timeouts had expired, or that replacing the leader would not spare."""
-    scenario, repairs = twins.scenario, []
+    scenario = twins.scenario
+    repairs: list[Repair] = []
     if not is_tied_to_nodes(scenario, outage):
         timeout_ms = longest_client_timeout_ms(scenario) if outage["subject"] == "client" else 0
         repairs += twins.repairs(outage, expiry_ms(scenario) + timeout_ms)
@@ -64,7 +65,7 @@ def needed_beyond_thresholds(twins: Twins, outage: Json) -> list[Repair]:
 
 def judge_survival(twins: Twins) -> Answer:
     repairs, found = all_repairs(twins, FLOOR_MS), harms(twins.result)
-    if needed(repairs) and found & {"not-survived", "data-lost"}:  # Lost data is reported in place of the outage.
+    if needed(repairs) and found & {"not-survived", "data-lost"}:
         return Answer(RIGHT_FAILURE, needed(repairs))
     if needed(repairs):
         missed = [late for repair in needed(repairs) for late in needed_beyond_thresholds(twins, repair.outage)]
@@ -125,6 +126,7 @@ def survival_matches_twin(case: Case) -> Iterator[str]:
       Before then, an outage passes if replacing its leader would have ended it.
     - docs/measures.md: "After a node fails, a client may wait for an ordinary failover plus its own `timeout`."
     - reports/methods.md: "A client may keep asking a removed or faulty node while a healthy node leads a healthy quorum."
+    - reports/methods.md: "A run with the more serious harm `data-lost` does not report it."
     """
     yield from violations(case, judge_survival(Twins(case.run, twin_incident(case))))
 

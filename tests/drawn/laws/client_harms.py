@@ -33,8 +33,8 @@ def interval_ms(scenario: Json, flow: Flow) -> float:
 
 
 def limit_ms(scenario: Json, flow: Flow, after_failure: bool) -> float:
-    """A wait's limit "is an ordinary failover plus the request interval. If a node or leader failed meanwhile, the client's
-    `timeout` is added." It "adds up to 10 s, or 30 s for Kafka, and at most 60 s with the failover"."""
+    """A wait's limit "is an ordinary failover plus the request interval. If a leader, or a node that the client asked,
+    failed meanwhile, the client's `timeout` is added." It "adds up to 10 s, or 30 s for Kafka, and at most 60 s with the failover"."""
     client, most = scenario["clients"][flow.client - 1], 30000 if has_topics(scenario) else 10000
     timeout = min(most, parse_ms((client[flow.kind] if has_topics(scenario) else client).get("timeout", ms(most))))
     failover = min(LONGEST_LIMIT_MS, ordinary_failover_ms(scenario) + after_failure * timeout)
@@ -61,7 +61,7 @@ def long_wait(scenario: Json, result: Json, model: Model, flow: Flow, scale: flo
 
 
 def frequent_outages(case: Case, model: Model, flow: Flow, scale: float) -> str | None:
-    """Finds where "four or more outages together exceed the downtime budget", which is a tenth of their period, "plus 10 s or
+    """Finds where "Four or more outages together exceed the downtime budget", which is a tenth of their period, "plus 10 s or
     ten election timeouts, whichever is less". It ignores "outages under 100 ms". Verdicts include the extra time, but
     "shares of time [...] do not". The time in which a producer or rotating client "has yet to try a partition or node that
     works [...] never counts against the downtime budget"."""
@@ -82,7 +82,7 @@ def frequent_outages(case: Case, model: Model, flow: Flow, scale: float) -> str 
 
 
 def failure_bursts(outcomes: list[tuple[float, bool]], limit: float, scale: float) -> str | None:
-    """Finds where "over 5 % of requests fail, in at least 15 bursts, for longer than a wait's limit"."""
+    """Finds where "Over 5 % of requests fail, in at least 15 bursts, for longer than a wait's limit"."""
     bursts = [i for i, (_, ok) in enumerate(outcomes) if not ok and (i == 0 or outcomes[i - 1][1])]
     failed = [0, *accumulate(not ok for _, ok in outcomes)]
     for position, first in enumerate(bursts):
@@ -103,7 +103,7 @@ def frequent_failures(scenario: Json, flow: Flow, ended: list[Request], scale: f
 
 
 def backlog(scenario: Json, flow: Flow, ended: list[Request], scale: float) -> str | None:
-    """Finds where "most successful requests take over 1 s, for longer than an ordinary failover". Replies in one burst "count
+    """Finds where "Most successful requests take over 1 s, for longer than an ordinary failover". Replies in one burst "count
     as at most one slow reply for `backlog`, which needs three". A consumed record needs a write and a fetch, so it may take
     twice as long. One quick success ends a clear backlog. A borderline one ends at four in a row, once most were quick."""
     slow_ms = HEALTHY_MS * scale * (2 if flow.kind == "consume" else 1)
