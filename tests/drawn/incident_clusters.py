@@ -75,7 +75,8 @@ def more_raft_clients(chance: random.Random, scenario: Json) -> Json:
 
 def more_kafka_clients(chance: random.Random, scenario: Json) -> Json:
     topics, clients = list(scenario["topics"]), list(scenario["clients"])
-    for name in chance.choice([[], [], [], ["t"], ["t"], ["u"], ["t", "u"]]):
+    choices: list[list[str]] = [[], [], [], ["t"], ["t"], ["u"], ["t", "u"]]
+    for name in chance.choice(choices):
         if name == "u":
             topics.append(random_topic(chance, name))
         clients.append(random_producer(chance, name))

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from incidents import random_incident, with_calm_end
 from laws.case import Case, require
 from laws.distributions import differences, is_above
-from laws.limits import OUTAGE_HARMS
+from laws.outage_harms import OUTAGE_HARMS
 from laws.reading import cell, harms
 from laws.runner import law
 from laws.variants import with_cluster, with_outsiders, with_slow_links, with_steps

@@ -3,13 +3,13 @@ from collections.abc import Iterator
 
 from incidents import random_incident, with_calm_end
 from laws.case import Case, require
+from laws.outage_harms import OUTAGE_HARMS
 from laws.reading import harms
 from laws.runner import law
 from laws.variants import all_outages_end
 from scenario_facts import Json, is_rolling, ms, ordinary_failover_ms
 
 TIMES = ["failover_ms", "client.wait_ms"]
-OUTAGE_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage", "not-survived"}
 # These faults have their full effect at once. Under others, such as loss, a longer fault has more chances to do harm.
 STEADY = ["crash", "stop", "pause", "isolate", "disk-stall", "cut", "partition", "two-nodes", "zone"]
 LATER_MS = 60000
