@@ -3,11 +3,13 @@
 usage: known_bugs.py PROGRAM
 Prints a claim for each case. tests/known-bugs/README.md describes the files."""
 import configparser
+import re
 import shlex
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -34,6 +36,12 @@ def read_cases(folder: Path) -> Iterator[Listed]:
 def listed_seeds() -> dict[tuple[str, int], str]:
     """Maps a law and a seed to the name of the known bug that breaks the law there."""
     return {(law, seed): bug.path.stem for bug in read_cases(KNOWN_BUGS) for law, seeds in bug.seeds.items() for seed in seeds}
+
+
+@cache
+def law_names() -> set[str]:
+    sources = (file.read_text(encoding="utf-8") for file in (TOP / "tests/drawn").rglob("*.py"))
+    return {name for source in sources for name in re.findall(r"^@law\(.*\)\ndef (\w+)", source, re.MULTILINE)}
 
 
 def is_right(program: Path, case: Listed) -> bool:
@@ -67,6 +75,8 @@ def find_problem(program: Path, case: Listed) -> str | None:
         if case.seeds or "wrong" in case.keys:
             return "a right answer has no `wrong` and no seeds"
         return None if is_right(program, case) else f"the check fails: {case.keys['check']}"
+    if unknown := case.seeds.keys() - law_names():
+        return f"there is no law {', '.join(sorted(unknown))}"
     if "manual" in case.keys:
         page, _, quote = one_line(case.keys["manual"]).partition(": ")
         if quote not in one_line((TOP / page).read_text(encoding="utf-8")):

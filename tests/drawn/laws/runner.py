@@ -79,6 +79,7 @@ def try_law(one: Law, case: Case, bug: str | None) -> None:
         applied = bool(violations)
     except CommandFailed as error:
         violations.append(str(error))
+        bug = None  # A known bug is a wrong result. It excuses no crash.
     one.tried += applied
     if violations and bug:
         one.known += 1
