@@ -48,6 +48,7 @@ expect "a listed seed may break its law" 0 laws ./forged 3 3 terms_are_counted
 expect "no other seed may" 1 laws ./forged 3 4 terms_are_counted
 printf '#!/bin/sh\necho "laws: $RAFTSIM_CHECK_LAWS" >&2\nexit 70\n' >crashing
 chmod +x crashing
+holds "the tests of the command line turn on the laws of a single run" test "${RAFTSIM_CHECK_LAWS-}" = 1
 RAFTSIM_CHECK_LAWS='' expect "a listed seed excuses no crash" 1 laws ./crashing 3 3 terms_are_counted
 tells "a law turns on the laws of a single run" "exited with 70: laws: 1"
 

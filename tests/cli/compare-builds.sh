@@ -67,6 +67,8 @@ END
 expect "an entry that names a removal and a verdict allows them" 0 edited "$remove; $warn" "${intended[@]}"
 notices "it allows no other verdict" "$remove; ${warn/WARN/FAIL}" '"PASS" -> "FAIL"' "${intended[@]}"
 notices "each of its lines must match" "$warn" '[Named]: stdout 1: raftsim-sweep/1 .scenario: removed' "${intended[@]}"
+printf '[Any row]\nexactly = stdout 1: csv [].seed: "2" -> "7"\n' >"$folder/intended"
+expect "[] stands for any index" 0 edited '3s/^2,/7,/' "${intended[@]}"
 
 echo 'raftsim run raft.json --format trace' >"$folder/commands"
 printf '[Anything]\ndifference = .\n' >"$folder/intended"
