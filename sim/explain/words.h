@@ -9,6 +9,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/explain/lines.h"
 #include "sim/explain/watch.h"
+#include "sim/observe/harms/fault_name.h"
 
 #define NO_CAMPAIGN UINT32_MAX
 #define NO_EPISODE UINT32_MAX
@@ -53,8 +54,6 @@ const char *partition_name_of(const struct explain *explain, uint32_t partition)
 const char *translated(const struct explain *explain, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 const char *translated_phrase(const struct explain *explain, const char *phrase);
-/* Returns a noun for the fault, such as "crash" or "packet loss". */
-const char *fault_noun(const struct deed *fault);
 /* Returns the injected fault or operator action that caused this outage, or NULL. */
 const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *outage);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "sim/cluster/faults.h"
+#include "sim/observe/harms/fault_name.h"
 
 /* Returns the words that describe one way in which a process can end, such as a crash or a wipe. */
 const struct ending_words *ending_words(enum ending ending)
@@ -28,9 +29,8 @@ const struct ending_words *ending_words(enum ending ending)
 
 static enum ending how_action_ends_process(const struct action *action, const void *params)
 {
-    const struct field *power = field_find(action->fields, "power");
     if (action_crashes(action))
-        return power && *((const bool *)params + power->offset) ? ENDING_POWER : ENDING_CRASH;
+        return action_cuts_power(action, params) ? ENDING_POWER : ENDING_CRASH;
     return action_does(action, EFFECT(SHUTS_DOWN))        ? ENDING_STOP
            : action_does(action, EFFECT(FAILS_WRITES))    ? ENDING_DISK
            : action_destroys(action)                      ? ENDING_DESTROY

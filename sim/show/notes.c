@@ -274,6 +274,25 @@ static const char *describe_consumer_bandwidth(const struct scenario *scenario)
               "broker's link, and delay its replication and heartbeats.");
 }
 
+/* Once any client reads or waits for replies, every command expires, also the default client's. */
+static const char *describe_shared_deadline(const struct scenario *scenario)
+{
+    const struct client_plan *clients = scenario->clients;
+    uint32_t waiting = 0, other = 0;
+    for (uint32_t number = scenario->client_count; number > 0; number--) {
+        const struct client_plan *plan = &clients[number - 1];
+        if (plan->listens)
+            waiting = number;
+        else if (plan->kind == CLIENT_PROPOSES)
+            other = number;
+    }
+    if (!waiting || !other)
+        return "";
+    return str("Client %u has no \"timeout\", but its commands expire after %s, because client %u "
+               "waits for replies. Give client %u a \"timeout\" of its own.",
+               other, str_duration(clients[other - 1].timeout_ns), waiting, other);
+}
+
 static bool backends_start_together(const struct scenario *scenario)
 {
     const struct node_plan *first = NULL, *last = NULL;
@@ -363,6 +382,7 @@ static const struct note {
     {"not-simulated", describe_preset_gap},
     {"instant-startup", describe_instant_startup},
     {"consumer-bandwidth", describe_consumer_bandwidth},
+    {"shared-deadline", describe_shared_deadline},
     {"one-group", describe_multi_raft_caveat},
     {"sample-column", describe_sample_columns},
     {"samples-left-out", describe_sample_file_warnings},

@@ -60,7 +60,7 @@ plan power '{"duration": "50s", "cluster": {"nodes": 6, "controllers": 3, "raft"
     "clients": [{"produce": {"topic": "orders", "every": "100ms", "acks": "all"}}],
     "timeline": [{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "5s"}]}'
 expect "a power failure with flushed records" 0 run_sweep power --runs 3 --set 'topics[0].flush_each_record=true'
-tells "is an outage, but loses nothing" "WARN all 3 runs did not survive the fault" "3 runs 3 safe 3 live 0 undecided"
+tells "is an outage, but loses nothing" "WARN all 3 runs did not survive the power loss" "3 runs 3 safe 3 live 0 undecided"
 expect "without flushes" 0 run_sweep power --runs 3 --store "$folder/power.db"
 tells "the loss comes first, and is counted beside the live runs" "WARN all 3 runs lost acknowledged data" "3 live 3 lost data"
 holds "the records are counted" said "^LOST  *[0-9,]* acknowledged records, up to [0-9]* per run"

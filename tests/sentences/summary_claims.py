@@ -5,7 +5,7 @@ import re
 from bisect import bisect_left, bisect_right
 
 from ballots import Ballots
-from claims import Range, checks_sentence, describes_fault, faults_on_line, parse_duration, parse_instant
+from claims import Context, Range, checks_sentence, describes_fault, faults_on_line, parse_duration, parse_instant
 from facts import NEVER, Unknown
 
 
@@ -70,7 +70,7 @@ def last_outage_matches(ctx, length):
     return not last.leader and length.contains(last.end - last.begin)
 
 
-@checks_sentence("did not survive the fault: it had no working quorum for {d}")
+@checks_sentence("did not survive the [^:]+: it had no working quorum for {d}")
 def lacked_quorum_that_long(ctx, length):
     """Checks that an outage lasted at least `length`, and lacked a connected quorum for no longer. A connected quorum
     does not work while its disks hang, so `length` may be more."""
@@ -78,13 +78,22 @@ def lacked_quorum_that_long(ctx, length):
                and length.low <= one.end - one.begin for one in ctx.facts.outages)
 
 
-@checks_sentence("did not survive the fault: {n} stayed leader although it was stuck for {d}")
+@checks_sentence("did not survive the [^:]+: {n} stayed leader although it was stuck for {d}")
 def stayed_leader_while_stuck(ctx, node, length):
     """Checks that an outage began with the loss of this leader, and that no node was elected in its first `length`."""
     outages = ctx.facts.outages
     return any(before.leader == node and length.low <= one.end - one.begin
                and not ctx.facts.find("became_leader", one.begin + 1, one.begin + length.low - 1)
                for before, one in zip(outages, outages[1:]))
+
+
+@checks_sentence("(?:did not survive|was stalled(?: for [^,]+)? by) the {w} at {t}")
+def names_fault_of_that_time(ctx: Context, words: str, at: Range) -> bool:
+    """Checks that a fault of that kind began then. Entries that begin together are named as one."""
+    faults = [fault for fault in ctx.facts.faults.values() if at.contains(fault.begin)]
+    others = set().union(*(fault.nodes for fault in faults))
+    return any(describes_fault(fault, words) or describes_fault(
+        fault, re.sub(r"n\d", lambda name: "" if name[0] in others else name[0], words)) for fault in faults)
 
 
 @checks_sentence("did not recover before the repair, and was unavailable for {d}")

@@ -726,7 +726,26 @@ def had_backlog(ctx, name, total, slowest):
     return any(slowest.has(until - since) for since, until in late) and total.low <= late[-1][1] - late[0][0]
 
 
-@checks("the cluster did not survive the fault: <p> (?:had too few replicas to accept writes|was stalled, without a failover,) for <d>")
+@checks("the cluster did not survive the <w> at <t>: <w>")
+def named_fault_was_not_survived(ctx: Context, fault: str, at: Range, reason: str) -> Any:
+    return began_then(ctx, fault, at) and judge_part(ctx, f"the cluster did not survive the fault: {reason}")
+
+
+@checks("<p> was stalled for <d> by the <w> at <t>, without a failover")
+def stalled_by_fault(ctx: Context, name: str, wait: Range, fault: str, at: Range) -> bool:
+    return began_then(ctx, fault, at) and not_survived(ctx, name, wait)
+
+
+def began_then(ctx: Context, fault: str, at: Range) -> bool:
+    """Returns whether a fault of that kind began at that time."""
+    nouns = {**NOUNS, "crash": ("crash", "power loss"), "stop": "shutdown", "restart": "restart"}
+    entries = [ctx.trace.scenario["timeline"][one["item"]] for one in ctx.trace.find("action_begin", *at)]
+    return any(fault.replace("network partition", "network isolation").startswith(nouns.get(entry["do"], ()))
+               for entry in entries)
+
+
+@checks("the cluster did not survive the fault: <p> had too few replicas to accept writes for <d>",
+        "<p> was stalled for <d>, without a failover")
 def not_survived(ctx, name, wait):
     ctx.told = name
     return any(until - since >= wait.low for _, since, until in ctx.trace.outages("writes", name) + ctx.trace.outages("client", name))

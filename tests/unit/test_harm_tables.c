@@ -91,7 +91,7 @@ static const struct decision leader_outages[] = {
 DECISIONS(a_missing_leader_is_a_harm_beyond_an_ordinary_failover_or_the_budget, leader_outages)
 
 #define NO_QUORUM \
-    "not-survived: the cluster did not survive the fault: it had no working quorum for "
+    "not-survived: the cluster did not survive the *: it had no working quorum for "
 #define FOLLOWERS "'node': ['n2', 'n3']"
 #define HOLD_APPENDS(length) \
     THEN("5s", "hold", "'from': 'n1', 'kinds': ['append']" FOR(length)) \
@@ -149,7 +149,7 @@ static const struct decision survivals[] = {
     {"a client waits behind a stalled state machine",
      RAFT("20s") CLIENTS(BESIDE("n1", "propose", ""))
      LED(THEN("5s", "apply-stall", ON("n1") FOR("3.3s"))),
-     "not-survived: *the client was stalled, without a failover, for 3.* s | "
+     "not-survived: *the client was stalled for 3.* s by the *, without a failover | "
      "not-survived/limit: 2"},
     {"for less than an election timeout and its own",
      RAFT("20s") CLIENTS(BESIDE("n1", "propose", ""))
@@ -163,7 +163,7 @@ static const struct decision survivals[] = {
      "harms: none"},
     {"a partition's leader hangs beyond its session",
      KAFKA("50s") CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "disk-stall", ON("n1") FOR("13s"))),
-     "not-survived: *t/0 was stalled, without a failover, for * | not-survived/limit: 11"},
+     "not-survived: *t/0 was stalled for * by the *, without a failover | not-survived/limit: 11"},
     {"within it",
      KAFKA("50s") CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "disk-stall", ON("n1") FOR("8s"))),
      "harms: none"},
@@ -307,7 +307,7 @@ static const struct decision clients[] = {
     {"a client that stays with a faulty node is excused, but meets no limit",
      RAFT("20s") CLIENTS("{'propose': {'every': '100ms'}, 'endpoints': ['n3'], 'timeout': '1s'}")
      LED(THEN("5s", "isolate", ON("n3"))) EXPECT("'client.wait_ms': '<= 1h'"),
-     "harms: none | excused: clients-unserved* | status: 6"},
+     "harms: none | excused: clients-unserved* | status: 1"},
 };
 
 DECISIONS(a_client_is_harmed_by_waits_beyond_their_limit, clients)
@@ -557,7 +557,7 @@ static const struct decision thresholds_of_partitions[] = {
     {"a leader's disk hangs beyond its session",
      KAFKA_WITH("40s", "'partitions': 2", SESSIONS) CLIENTS(PRODUCER(""))
      TIMELINE(AT("10s", "disk-stall", ON("n2") FOR("13s"))),
-     "not-survived: *t/1 was stalled, without a failover, for *"},
+     "not-survived: *t/1 was stalled for * by the *, without a failover"},
     {"a long session does not excuse waiting for a repair",
      KAFKA_WITH("40s", "'partitions': 2", SESSIONS)
      TIMELINE(AT("10s", "pause", ON("n2") FOR("4s") ", 'until_repaired': true")),

@@ -49,10 +49,11 @@ static void summary_row(const struct page *page)
 static void spurious_row(const struct page *page)
 {
     struct spurious spurious = measures_spurious(page->report->run->measures);
-    const char *words = IF(spurious.count, "Healthy partitions had %s%s.",
-                           str_counted(spurious.count, "spurious election"),
-                           IF(spurious.gaps, ", one every %s per partition",
-                              str_span(spurious.gaps_ns / spurious.gaps)));
+    const char *words =
+        IF(spurious.count, "Healthy partitions had %s%s.",
+           str_counted(spurious.count, "spurious election"),
+           IF(spurious.gaps && spurious.gaps_ns / spurious.gaps >= NS_PER_MS,
+              ", one every %s per partition", str_span(spurious.gaps_ns / spurious.gaps)));
     DOC_SAY(page->doc, words, .indent = 2, .paint = PAINT_BAD);
     DOC_SAY(page->doc,
             IF(spurious.count,

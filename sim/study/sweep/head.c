@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "sim/show/terminal/page.h"
+#include "sim/study/sweep/example.h"
 #include "sim/study/sweep/page.h"
 
 static const char *seeds_text(const struct seed_range *range)
@@ -34,24 +35,6 @@ static void add_next_command(const struct sweep_report *report, const struct swe
     }
 }
 
-/* Runs a seed again to name what stopped its roll, because a results file does not keep that.
- * Returns "" if no roll stopped. A user's code is not run: the command may not have loaded it. */
-static const char *stopped_roll_example(const struct sweep *sweep, enum harm_id id)
-{
-    const struct harm_runs *harmed = &sweep->harms[id];
-    if (!sweep->scenario->waits_for_health || !harmed->unexpected ||
-        scenario_runs_user_code(sweep->scenario))
-        return "";
-    struct run *run = run_new();
-    run_execute(run, sweep->scenario, harmed->seed, NULL);
-    bool stopped = run->trace_hash == harmed->hash && run->cluster->health_wait.is_overdue &&
-                   roll_blocked_itself(run->cluster) == (id == HARM_step_unfinished);
-    const char *text =
-        IF(stopped, "on seed %" PRIu64 ", %s", harmed->seed, stopped_roll_text(run->cluster));
-    run_free(run);
-    return text;
-}
-
 void sweep_print_head(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
@@ -62,6 +45,7 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc)
         .faults_of = sweep->scenario};
     if (sweep_status_of_runs(sweep) != verdict_status(VERDICT_PASS))
         head.findings = sweep_describe_harms(sweep, harms_beside_failure(sweep, grounds.group));
+    findings_add_caveat(&head.findings, not_survived_example(sweep));
     findings_add_caveat(&head.findings, stopped_roll_example(sweep, HARM_step_unfinished));
     findings_add_caveat(&head.findings, stopped_roll_example(sweep, HARM_fault_not_fired));
     objective_rows_add(&head.objectives, &sweep->objectives, NULL);
