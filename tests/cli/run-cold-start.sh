@@ -14,6 +14,8 @@ limits=(--runs 20 --objective 'client.wait_ms<=100ms' --objective 'request.laten
 
 expect "a new partition's first acknowledgement belongs to the cold start" 0 "$program" sweep "$kafka" "${limits[@]}"
 expect "not if a fault came before it" 1 "$program" sweep "$kafka" "${limits[@]}" \
+    --set 'timeline=[{"at": "1ms", "do": "pause", "node": "c3", "for": "10ms"}]'
+expect "a slowdown that held nothing up is no such fault" 0 "$program" sweep "$kafka" "${limits[@]}" \
     --set 'timeline=[{"at": "1ms", "do": "disk-slow", "node": "c3", "fsync": "3ms"}]'
 expect "but no fault makes the first election part of a request's latency" 0 "$program" sweep "$kafka" --runs 5 \
     --objective 'request.latency_ms<=2s' --set 'timeline=[{"at": "0s", "do": "delay", "add": "1ms"}]'

@@ -6,6 +6,7 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/live/servers/possible.h"
+#include "sim/observe/measure/longest_wait.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/metrics/waits.h"
 

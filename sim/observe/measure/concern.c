@@ -54,6 +54,8 @@ static bool takes_part_in_wait(const struct service *service, uint32_t client, s
     const struct client_plan *plan = &scenario->clients[client - 1];
     if (id.kind == FLOW_PARTITION)
         return plan->kind == CLIENT_PRODUCES && plan->topic == scenario->layout.topic_of[id.number];
+    if (id.kind == FLOW_PRODUCER)
+        return client == service->producers[id.number].client;
     if (id.kind != FLOW_CONSUMER)
         return client == id.number;
     /* A consumer also waits for records that their producer cannot deliver. */

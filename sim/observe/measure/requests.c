@@ -39,9 +39,10 @@ static inline void add_latency(struct requests *requests, uint32_t period, struc
         requests->slowest[period] = request;
 }
 
-/* `took_ns` is NS_MAX for a failure. `partition` is NULL unless a record has an outcome. */
+/* `took_ns` is NS_MAX for a failure. `partition` is 0 unless a record has an outcome, and then
+ * 1 + its partition. */
 static inline void add_request(struct requests *requests, struct flow_id id, uint64_t sent_ns,
-                               uint64_t took_ns, const struct partition_flow *partition)
+                               uint64_t took_ns, uint32_t partition)
 {
     const struct cluster_state *cluster = requests->service->cluster;
     const struct client_flow *client = client_flow_at(requests->service, id);
@@ -53,21 +54,25 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
          sent_ns - duration_ns >
              longest_request_interval_ns(&cluster->scenario->clients[id.number - 1], id.kind)))
         return;
+    if (partition &&
+        was_sent_in_cold_start(requests->service,
+                               own_flow_id(requests->service, id.number, partition - 1), sent_ns))
+        return;
+    bool is_cold = (!client->flow.served || sent_ns < client->first.to_ns) &&
+                   is_of_cold_start(requests, id, sent_ns, took_ns);
     const struct run_part request = {
-        PART_REQUEST,
-        {sent_ns, cluster->now_ns},
-        id.number,
-        partition ? 1 + (uint32_t)(partition - requests->service->partitions) : 0};
+        PART_REQUEST, {sent_ns, cluster->now_ns}, id.number, partition};
     for (uint32_t i = 1; i < requests->periods; i++) {
         const struct window *window = &cluster->scenario->windows[i - 1];
-        if (sent_ns >= window->from_ns && sent_ns < window->to_ns)
+        if (sent_ns < window->from_ns || sent_ns >= window->to_ns)
+            continue;
+        if (is_cold)
+            requests->cold_failures[i] += took_ns == NS_MAX;
+        else
             add_latency(requests, i, request, took_ns);
     }
-    if (partition && sent_ns < partition->cold_until_ns)
-        return;
-    if ((!client->flow.served || sent_ns < client->first.to_ns) &&
-        is_of_cold_start(requests, id, sent_ns, took_ns)) {
-        requests->cold_failures += took_ns == NS_MAX;
+    if (is_cold) {
+        requests->cold_failures[0] += took_ns == NS_MAX;
         return;
     }
     add_latency(requests, 0, request, took_ns);
@@ -78,7 +83,7 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
 }
 
 static void add_outcome(struct requests *requests, struct flow_id id, uint64_t sent_ns,
-                        bool succeeded, const struct partition_flow *partition)
+                        bool succeeded, uint32_t partition)
 {
     uint64_t took_ns = succeeded ? requests->service->cluster->now_ns - sent_ns : NS_MAX;
     add_request(requests, id, sent_ns, took_ns, partition);
@@ -94,14 +99,14 @@ static void observe_outcome(void *state, const struct cluster_state *cluster,
             add_outcome(requests, (struct flow_id){one->client, FLOW_COMMANDS}, one->first_ns,
                         record->kind == RECORD_ACKED &&
                             !repair_of_record_ns(requests->service, one),
-                        &requests->service->partitions[one->partition]);
+                        1 + one->partition);
         return;
     }
     const struct call *call = witness_call(cluster, record);
     if (call->client)
         add_outcome(requests, (struct flow_id){call->client, call->kind},
                     call_sent_ns(cluster, call),
-                    record->detail == CALL_OK && !repair_of_call_ns(requests->service, call), NULL);
+                    record->detail == CALL_OK && !repair_of_call_ns(requests->service, call), 0);
 }
 
 void requests_open(struct requests *requests, const struct measures *measures)
@@ -112,6 +117,7 @@ void requests_open(struct requests *requests, const struct measures *measures)
     requests->periods = cluster->scenario->window_count + 1u;
     requests->latencies = allocate(requests->periods, sizeof *requests->latencies);
     requests->slowest = allocate(requests->periods, sizeof *requests->slowest);
+    requests->cold_failures = allocate(requests->periods, sizeof *requests->cold_failures);
     cluster_subscribe(cluster, KINDS(RECORD_ANSWERED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP),
                       (struct subscription){.observe = observe_outcome, .state = requests});
 }
@@ -124,7 +130,7 @@ static void add_pending(struct requests *requests, struct flow_id id, uint64_t s
     uint64_t age_ns = requests->service->cluster->now_ns - sent_ns;
     if (age_ns >
         min_u64(requests->slowest_ns, healthy_request_limit_ns(requests->service->cluster)))
-        add_request(requests, id, sent_ns, age_ns > lost_ns ? NS_MAX : age_ns, NULL);
+        add_request(requests, id, sent_ns, age_ns > lost_ns ? NS_MAX : age_ns, 0);
 }
 
 /* Waiting for a healthy cluster must not dilute a percentile. So the slowest requests of the longer
@@ -167,8 +173,9 @@ void requests_finish(struct requests *requests)
     }
     if (cluster->health_wait.added_ns)
         remove_added_requests(requests);
-    if (!served) /* a cold start that never ends meets no limit */
-        time_counts_add(requests->latencies, NS_MAX, requests->cold_failures);
+    /* A cold start that never ends meets no limit. */
+    for (uint32_t i = 0; !served && i < requests->periods; i++)
+        time_counts_add(&requests->latencies[i], NS_MAX, requests->cold_failures[i]);
 }
 
 void requests_close(struct requests *requests)
@@ -177,5 +184,6 @@ void requests_close(struct requests *requests)
         free(requests->latencies[i].counts);
     free(requests->latencies);
     free(requests->slowest);
+    free(requests->cold_failures);
     *requests = (struct requests){0};
 }

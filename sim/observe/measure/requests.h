@@ -12,7 +12,7 @@ struct requests {
     struct run_part *slowest;      /* of each period, the slowest request that did not fail */
     uint32_t periods;              /* the length of `latencies` */
     uint64_t started_ns;           /* the end of the cold start, or 0 if not yet known */
-    uint64_t cold_failures;
+    uint64_t *cold_failures;       /* of each period, the failed requests of the cold start */
     uint64_t added; /* the requests of latencies[0] that were sent after the written duration */
     uint64_t slowest_ns; /* the slowest success */
 };

@@ -24,7 +24,8 @@ static bool lasted_until_repair(const struct run *run, enum harm_id id)
         return false;
     const struct harm_sign *sign = &run->account.signs[id];
     for (struct outage one = {0};
-         !sign->repeated && outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &one);)
+         !sign->repeated &&
+         outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE | WAITS_OF_PRODUCERS, &one);)
         if (one.from_ns <= sign->began_ns && one.to_ns == sign->ended_ns)
             return true;
     return false;
