@@ -29,6 +29,8 @@ const char *objective_value_text(const struct objective_answer *answer);
 /* Returns what follows the answer's word: by how many runs it was missed, what was lost, and why
  * the objective is undecided or its metric misleading. */
 const char *objective_notes_text(const struct objective_answer *answer);
+/* Returns the answer's caution, which it must have, and the metric to use instead. */
+const char *objective_caution_text(const struct objective_answer *answer);
 /* Returns the value for a parenthesis, such as "31 of 40 runs, the worst 1.7 s". */
 const char *objective_brief_text(const struct objective_answer *answer);
 /* Returns the name, value, limit and notes, such as "client.wait_ms: 9.19 s, limit <= 5s". */
@@ -63,6 +65,11 @@ const struct objective_answer *first_unmet_objective(const struct objective_answ
 /* Returns why the objectives make a passing verdict amber (passed, with a warning) rather than
  * green, such as "an objective is undecided". Returns NULL if they do not. */
 const char *objectives_amber_reason(const struct objective_answers *answers);
+/* Returns the warning about a fault that a delayed roll overtook, or "". */
+const char *overtaken_fault_warning(const struct objective_answers *answers);
+/* Returns that warning and default_elector_warning. Both say that the runs may not have tested what
+ * was meant, and make a passing verdict amber. */
+const char *setup_warning(const struct scenario *scenario, const struct objective_answers *answers);
 /* Returns the colour of a single run's verdict, including its objectives: green (passed), amber
  * (passed, with a harm or a warning) or red. */
 enum light run_verdict_colour(const struct run *run);

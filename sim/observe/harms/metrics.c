@@ -46,13 +46,13 @@ static const enum harm_id ids[ROWS] = {[RULES] = HARM_safety,
 
 /* Returns the count of the harm that metric `row` measures, or 0 while the condition is still of
  * ordinary length. The row OPEN instead gives the length of the current leader outage, however
- * short. There is no value for a time window, or if the harm cannot be fully checked. */
+ * short. There is no value if the harm cannot be fully checked. */
 static struct value harm_metric_value(const void *state, const struct measures *measures,
                                       uint32_t row, const struct period *period)
 {
     const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
-    (void)state;
-    if (period->window > 0 || harms_have(harms_not_checked(view.cluster), ids[row]))
+    (void)state, (void)period;
+    if (harms_have(harms_not_checked(view.cluster), ids[row]))
         return (struct value){0};
     struct harm_sign result = harm_detect(ids[row], &view);
     if (row == OPEN)
@@ -65,8 +65,8 @@ static struct run_part find_part(const void *state, const struct measures *measu
 {
     const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
     const struct harm_sign sign = harm_detect(ids[row], &view);
-    (void)state;
-    return period->window ? (struct run_part){0} : harm_part(ids[row], &view, &sign);
+    (void)state, (void)period;
+    return harm_part(ids[row], &view, &sign);
 }
 
 const struct family family_harms = {
@@ -74,6 +74,7 @@ const struct family family_harms = {
     .count = ROWS,
     .row_needs = row_needs,
     .rows_at_end = 1U << RULES | 1U << DATA | 1U << CLIENTS,
+    .rows_without_windows = ALL_ROWS,
     .value = harm_metric_value,
     .part = find_part,
 };

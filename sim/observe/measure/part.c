@@ -24,6 +24,11 @@ static void consider(struct search *search, struct run_part part, struct value v
     }
 }
 
+static struct interval time_in(const struct period *period, uint64_t begin_ns, uint64_t end_ns)
+{
+    return (struct interval){max_u64(begin_ns, period->from_ns), max_u64(end_ns, period->from_ns)};
+}
+
 static struct run_part part_of_failovers(const struct measures *measures,
                                          const struct metric_ref *ref, const struct period *period,
                                          struct value wanted)
@@ -36,19 +41,15 @@ static struct run_part part_of_failovers(const struct measures *measures,
     for (uint32_t i = 0, count = of_raft ? measures_episodes(measures, &elections) : 0; i < count;
          i++) {
         const struct episode *one = &elections[i];
-        if (!metric_covers_cause(ref, one->cause) || !period_has_episode(period, one->begin_ns))
-            continue;
-        struct value value = episode_value(ref, one, &unended);
-        const struct interval time = {one->begin_ns, min_u64(one->end_ns, now_ns)};
+        struct value value = episode_value_in(period, ref, one, &unended);
+        const struct interval time = time_in(period, one->begin_ns, min_u64(one->end_ns, now_ns));
         consider(&search, (struct run_part){.kind = PART_LEADER, .time = time}, value, unended);
     }
     for (uint32_t i = 0, count = of_raft ? 0 : measures_partitions(measures, &failovers); i < count;
          i++) {
         const struct partition_episode *one = &failovers[i];
-        if (!metric_covers_cause(ref, one->cause) || !period_has_episode(period, one->begin_ns))
-            continue;
-        struct value value = partition_value(ref, one, &unended);
-        const struct interval time = {one->begin_ns, min_u64(one->end_ns, now_ns)};
+        struct value value = partition_value_in(period, ref, one, &unended);
+        const struct interval time = time_in(period, one->begin_ns, min_u64(one->end_ns, now_ns));
         consider(&search, (struct run_part){PART_PARTITION, time, 0, 1 + one->partition}, value,
                  unended);
     }
@@ -60,7 +61,8 @@ struct run_part measure_part(const struct measures *measures, const struct metri
 {
     const struct family *family = family_at(ref->family);
     const struct period period = measures_period(measures, window);
-    if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref))
+    if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref) ||
+        (window && !metric_has_windows(ref)))
         return (struct run_part){0};
     if (ref->metric->kind == METRIC_EPISODE || ref->metric->kind == METRIC_PARTITION)
         return part_of_failovers(measures, ref, &period, value);

@@ -41,7 +41,7 @@ static struct value consumer_metric_value(const void *state, const struct measur
 {
     const struct service *service = measures_service(measures);
     (void)state;
-    if (!service->any[FLOW_CONSUMER] || (row == STOPPED && period->window))
+    if (!service->any[FLOW_CONSUMER])
         return (struct value){0};
     if (row == STALL)
         return value_ms(service->longest[period->window][FLOW_CONSUMER].ns);
@@ -66,6 +66,7 @@ static struct run_part find_part(const void *state, const struct measures *measu
 const struct family family_consume = {
     .metrics = metrics,
     .count = ROWS,
+    .rows_without_windows = 1U << STOPPED,
     .of_topics = true,
     .of_consumers = true,
     .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,

@@ -10,8 +10,8 @@ static struct value extra_time(const void *state, const struct measures *measure
                                const struct period *period)
 {
     (void)state, (void)row;
-    return period->window ? (struct value){0}
-                          : value_ms(period->to_ns - measures_duration_ns(measures));
+    return value_ms(period->to_ns - measures_duration_ns(measures));
 }
 
-const struct family family_extra_time = {.metrics = metrics, .count = 1, .value = extra_time};
+const struct family family_extra_time = {
+    .metrics = metrics, .count = 1, .rows_without_windows = ALL_ROWS, .value = extra_time};

@@ -56,8 +56,9 @@ static struct value count_followers_behind(const struct catch_ups *all, const st
     return value_of(count);
 }
 
-/* Returns the length of the longest catch-up that began in the period. If `row` is DELIVERY, a
- * catch-up counts only until the follower first restored a snapshot. */
+/* Returns the length of the longest catch-up that began in the period, or of the rest of one that
+ * was open at its start. If `row` is DELIVERY, a catch-up counts only until the follower first
+ * restored a snapshot. */
 static struct value longest_catch_up(const struct catch_ups *all, uint32_t row,
                                      const struct period *period)
 {
@@ -65,8 +66,9 @@ static struct value longest_catch_up(const struct catch_ups *all, uint32_t row,
     for (size_t i = 0; i < all->count; i++) {
         const struct catch_up *one = &all->items[i];
         uint64_t end_ns = row == DELIVERY ? min_u64(one->restored_ns, one->end_ns) : one->end_ns;
-        if (period_has_episode(period, one->begin_ns))
-            longest_ns = max_u64(longest_ns, end_ns - one->begin_ns);
+        if (period_has_episode(period, one->begin_ns) ||
+            period_begins_during(period, one->begin_ns, end_ns))
+            longest_ns = max_u64(longest_ns, end_ns - max_u64(one->begin_ns, period->from_ns));
     }
     return value_ms(longest_ns);
 }

@@ -103,7 +103,9 @@ bool expectation_resolve(const struct expectation *expectation, struct metric_re
     if (metric_resolve(whole, ref, NULL))
         return true;
     *statistic = expectation->statistic;
-    return metric_resolve(expectation->metric, ref, NULL);
+    bool known = metric_resolve(expectation->metric, ref, NULL);
+    ref->is_counted = strcmp(*statistic, "count") == 0;
+    return known;
 }
 
 bool expectation_is_measured(const struct scenario *scenario, const struct expectation *expectation,
@@ -111,6 +113,12 @@ bool expectation_is_measured(const struct scenario *scenario, const struct expec
 {
     return metric_is_measured(ref->metric, scenario) &&
            !(scenario->until_failover && expectation->window > 0);
+}
+
+const char *why_window_has_no_value(const struct expectation *expectation,
+                                    const struct metric_ref *ref)
+{
+    return expectation->window && !metric_has_windows(ref) ? "this metric has no windows" : NULL;
 }
 
 static bool validate_bound_units(const struct scenario *scenario,

@@ -26,6 +26,9 @@ bool expectation_resolve(const struct expectation *expectation, struct metric_re
  * its failover is over. */
 bool expectation_is_measured(const struct scenario *scenario, const struct expectation *expectation,
                              const struct metric_ref *ref);
+/* Returns why a check or objective cannot be decided in its window, or NULL. */
+const char *why_window_has_no_value(const struct expectation *expectation,
+                                    const struct metric_ref *ref);
 static inline bool is_upper_bound(const struct bound *bound)
 {
     return bound->op == BOUND_LE || bound->op == BOUND_LT;

@@ -5,6 +5,7 @@
 
 #include "sim/base/statistics.h"
 #include "sim/observe/harms/lost_writes.h"
+#include "sim/observe/run/untested.h"
 #include "sim/observe/run/waiting.h"
 
 enum objective_state { OBJECTIVE_MET, OBJECTIVE_UNDECIDED, OBJECTIVE_MISSED };
@@ -36,7 +37,8 @@ struct objective_answer {
     const char *sample_unit;
     uint64_t samples;
     /* If the metric hides what the user probably wants to limit: why, and the metric that shows it.
-     * Otherwise NULL. This makes a passing verdict amber. */
+     * Otherwise NULL. If no client tested the objective, there is only the reason. This makes a
+     * passing verdict amber. */
     const char *caution, *suggested_metric;
     /* If the limit applies to every run: their number, and how many of them miss it. Both are 0 for
      * a mean, a percentile or a count. */
@@ -47,11 +49,13 @@ struct objective_answer {
     struct lost_writes lost; /* of all runs, if the metric is data.lost */
 };
 
-/* The results for all objectives, in the scenario's order; {0} if there are no objectives. There is
- * nothing to free. */
+/* The results for all objectives, in the scenario's order. There is nothing to free. */
 struct objective_answers {
     uint32_t count;
     uint64_t runs;
+    /* A fault that a delayed roll overtook in some run (waiting.h), or NULL. It is set even without
+     * objectives. */
+    const struct item *overtaken;
     struct objective_answer items[OBJECTIVES_MAX];
 };
 
@@ -66,6 +70,7 @@ struct objective_tally {
      * scenario's actions. May be NULL. */
     uint64_t *unfired;
     struct wait_effects waits; /* kept even without objectives, for the checks of a sweep */
+    struct missed_faults missed_faults;
     /* The Raft leader, and a partition's leader, had an outage in some run. */
     bool leader_failed, partitions_failed;
     uint32_t open_states;   /* account.open of all runs */
@@ -128,6 +133,8 @@ const struct objective_answer *
 objectives_find_beyond_limit(const struct objective_answers *results);
 /* Returns the first result that has a `caution`, or NULL. */
 const struct objective_answer *objectives_find_caution(const struct objective_answers *results);
+/* Returns true if no client tested an objective, or a delayed roll overtook a fault. */
+bool objectives_may_be_untested(const struct objective_answers *results);
 bool objectives_are_too_close(const struct objective_answers *results);
 /* Returns true if an objective is too close to call, and none is clearly missed. */
 bool objectives_need_seeds(const struct objective_answers *results);

@@ -7,7 +7,9 @@
 #include "sim/observe/measure/repair.h"
 #include "sim/observe/measure/requests.h"
 #include "sim/observe/metrics/items.h"
+#include "sim/observe/run/disturbance.h"
 #include "sim/observe/run/expectation.h"
+#include "sim/observe/run/untested.h"
 #include "sim/observe/run/verdict.h"
 #include "sim/observe/run/waiting.h"
 
@@ -45,7 +47,7 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
     if (ref->metric->kind == METRIC_REQUEST && !any_client_gets_replies(scenario))
         return any_sends_without_acks(scenario) ? "producers with acks=0 get no replies"
                                                 : "no client waits for replies; give one a timeout";
-    return NULL;
+    return why_window_has_no_value(objective, ref);
 }
 
 bool objective_must_be_decided(const struct scenario *scenario, const struct expectation *objective)
@@ -97,25 +99,17 @@ static bool is_run_complete_for(const struct run *run, const struct expectation 
 
 /* Returns true if a leader that the metric is about never came. Such a run may have no failover
  * time, but must not pass a limit on it. */
-static bool is_needed_failover_missing(const struct run *run, const struct metric_ref *ref)
+static bool is_needed_failover_missing(const struct run *run, const struct metric_ref *ref,
+                                       uint32_t window)
 {
+    const struct period period = measures_period(run->measures, window);
+    if (window && ref->is_counted)
+        return false;
     uint32_t subjects =
         ref->metric->kind == METRIC_EPISODE ? OUTAGES_OF(LEADER) : OUTAGES_OF_LEADERS;
     for (struct outage one = {0}; outage_next(run->measures, subjects, &one);)
-        if (one.ending == ENDED_NEVER && (one.cold_start || one.subject == OUTAGE_OF_PARTITION))
-            return true;
-    return false;
-}
-
-bool action_disturbs(const struct action *action)
-{
-    return !action_does(action, EFFECT(PROPOSES) | EFFECT(HEALS));
-}
-
-bool scenario_is_disturbed(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (action_disturbs(scenario->items[i].action))
+        if (one.ending == ENDED_NEVER && (one.cold_start || one.subject == OUTAGE_OF_PARTITION) &&
+            (!window || one.from_ns < period.to_ns))
             return true;
     return false;
 }
@@ -196,7 +190,7 @@ static void collect_objective_samples(struct run *run, uint32_t position,
     for (uint32_t i = 0; i < samples.count; i++)
         add_sample(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
     if (!samples.count && !samples.unended && metric_is_of_failovers(ref))
-        samples.unended = is_needed_failover_missing(run, ref);
+        samples.unended = is_needed_failover_missing(run, ref, objective->window);
     for (uint32_t i = 0; finished && i < samples.unended; i++)
         add_sample(run, position, SAMPLE_MEASURED, NAN);
 }
@@ -225,6 +219,14 @@ static void record_wait(struct run *run)
         add_sample(run, 0, SAMPLE_NOT_FIRED, run->cluster->health_wait.item - 1);
 }
 
+static void record_missed_faults(struct run *run)
+{
+    struct expectation_sample samples[MISSED_FAULTS_SAMPLES];
+    if (missed_faults_of(run, samples))
+        for (size_t i = 0; i < countof(samples); i++)
+            append_sample(run, samples[i]);
+}
+
 void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;
@@ -232,6 +234,7 @@ void run_sample_objectives(struct run *run)
     record_unfired_random_faults(run);
     if (run->scenario->waits_for_health)
         record_wait(run);
+    record_missed_faults(run);
     for (uint32_t i = 0; i < objectives->count; i++) {
         struct metric_ref ref;
         const char *statistic;

@@ -20,9 +20,6 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
 bool objective_must_be_decided(const struct scenario *scenario,
                                const struct expectation *objective);
 
-/* Returns true unless the action only proposes commands or ends other faults. */
-bool action_disturbs(const struct action *action);
-bool scenario_is_disturbed(const struct scenario *scenario);
 /* Returns true if a run ended in an outage that can make this count grow for ever. `open` and
  * `harms` are as in struct account. */
 bool count_may_keep_growing(const struct scenario *scenario, const struct metric *metric,

@@ -3,16 +3,12 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/cluster/faults.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/observe/run/disturbance.h"
 #include "sim/observe/run/expectation.h"
 
-/* When and how often a client sends one kind of request. */
-struct sending {
-    const struct distribution *every; /* NULL if it sends none */
-    uint64_t from_ns, until_ns;
-};
-
-static struct sending sending_of(const struct client_plan *client, enum client_role role)
+struct sending sending_of(const struct client_plan *client, enum client_role role)
 {
     bool writes = client->kind == CLIENT_PROPOSES || client->kind == CLIENT_PRODUCES;
     if (role == ROLE_READER && client->read.given)
@@ -64,6 +60,51 @@ static void note_early_ends(struct wait_effects *effects, const struct scenario 
         }
 }
 
+/* Returns the time that a waiting item would have taken if no turn had waited. It is empty if the
+ * item's condition never held. */
+static struct interval written_time(const struct cluster_state *cluster, uint32_t index)
+{
+    const struct item *item = &cluster->scenario->items[index];
+    const struct deed *first = fault_next(cluster, &(struct fault_query){.item = index + 1}, NULL);
+    struct interval time = {distribution_min(&item->at), distribution_high(&item->at)};
+    if (item->when.given && !first)
+        return (struct interval){0};
+    if (item->when.given)
+        time.from_ns = time.to_ns = first->began_ns;
+    uint64_t turn_ns = item->for_given ? distribution_high(&item->length) : 0;
+    uint64_t period_ns = max_u64(turn_ns, distribution_high(&item->every));
+    for (uint32_t turn = 1; turn < item->turns && time.to_ns <= cluster->now_ns; turn++)
+        time.to_ns += period_ns;
+    time.to_ns += turn_ns;
+    return time;
+}
+
+/* A fault within the written time of a roll is meant to hit it. */
+static bool is_overtaken(const struct cluster_state *cluster, const struct deed *fault)
+{
+    const struct scenario *scenario = cluster->scenario;
+    const struct item *item = &scenario->items[fault->item];
+    if (item->waits_for_health || item->chaos || item->when.given || fault->repaired ||
+        !action_disturbs(fault->action) ||
+        !intervals_sum(&cluster->health_wait.delays, fault->began_ns, fault->began_ns + 1))
+        return false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (!scenario->items[i].waits_for_health)
+            continue;
+        const struct interval written = written_time(cluster, i);
+        if (fault->began_ns == written.from_ns ||
+            (fault->began_ns > written.from_ns && fault->began_ns < written.to_ns))
+            return false;
+    }
+    return true;
+}
+
+static void note_overtaken(struct wait_effects *effects, uint32_t index)
+{
+    if (!effects->overtaken || index < effects->overtaken)
+        effects->overtaken = index + 1;
+}
+
 struct wait_effects wait_effects_of(const struct run *run)
 {
     const struct health_wait *wait = &run->cluster->health_wait;
@@ -76,6 +117,9 @@ struct wait_effects wait_effects_of(const struct run *run)
         note_early_ends(&effects, run->scenario,
                         (struct interval){delay.from_ns, delayed_work_end_ns(run, delay)});
     }
+    for (uint32_t i = 0; wait->delays.count && i < run->cluster->deed_count; i++)
+        if (is_overtaken(run->cluster, &run->cluster->deeds[i]))
+            note_overtaken(&effects, run->cluster->deeds[i].item);
     return effects;
 }
 
@@ -92,10 +136,17 @@ bool wait_effects_next_sample(const struct wait_effects *effects, const struct s
         if (end_ns)
             return true;
     }
+    if (*at == windows + CLIENT_ROLES) {
+        ++*at;
+        *sample = (struct expectation_sample){.kind = SAMPLE_OVERTAKEN,
+                                              .value = effects->overtaken - 1.0};
+        if (effects->overtaken)
+            return true;
+    }
     *sample = (struct expectation_sample){.kind = SAMPLE_LENGTHENED,
                                           .value = isinf(effects->added_ns) ? (double)NAN
                                                                             : effects->added_ns};
-    return (*at)++ == windows + CLIENT_ROLES && effects->added_ns > 0;
+    return (*at)++ == windows + CLIENT_ROLES + 1 && effects->added_ns > 0;
 }
 
 void wait_effects_add(struct wait_effects *effects, const struct scenario *scenario,
@@ -104,6 +155,8 @@ void wait_effects_add(struct wait_effects *effects, const struct scenario *scena
     if (sample.kind == SAMPLE_LENGTHENED)
         effects->added_ns =
             isnan(sample.value) ? (double)INFINITY : fmax(effects->added_ns, sample.value);
+    if (sample.kind == SAMPLE_OVERTAKEN && sample.value >= 0 && sample.value < scenario->item_count)
+        note_overtaken(effects, (uint32_t)sample.value);
     if (sample.kind == SAMPLE_ENDED_EARLY && sample.value >= 1 && sample.value < (double)NS_MAX)
         note_early_ends(effects, scenario,
                         (struct interval){(uint64_t)sample.value - 1, (uint64_t)sample.value + 1});

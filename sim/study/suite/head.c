@@ -29,11 +29,14 @@ static struct findings case_findings(const struct suite_case *one)
     struct findings findings = {0};
     findings_add_caveat(&findings, IF(suite_case_improved(one), "better than the %s: %s",
                                       one->compared_with, one->change_words));
+    if (one->kind != SUITE_OVERTAKEN)
+        findings_add_caveat(&findings, overtaken_fault_warning(&one->objectives));
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
     named |= one->seeds ? 0 : one->stated;
+    bool is_about_own_run = !one->seeds || (one->failure_count && one->failures[0].own);
     for (uint32_t left = one->harms & ~named; left;) {
         enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
-        bool is_restated = !one->seeds && harms_have(one->restated, id);
+        bool is_restated = is_about_own_run && harms_have(one->restated, id);
         findings_add(&findings, subject_of_harm(NULL, id),
                      is_restated ? harm_without_figure(id) : one->harm[id].words);
     }

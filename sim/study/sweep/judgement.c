@@ -11,8 +11,8 @@ const char *sweep_check_reason(const struct expectation_result *finding)
 {
     const char *name = finding->expectation->text;
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
-    if (finding->wait_doubt)
-        return str("the check %s %s could not be judged: %s", name, wanted, finding->wait_doubt);
+    if (finding->why_in_doubt)
+        return str("the check %s %s could not be judged: %s", name, wanted, finding->why_in_doubt);
     if (finding->runs_needed)
         return str("the check %s %s needs %s", name, wanted,
                    str_counted(finding->runs_needed, "run"));
@@ -191,9 +191,10 @@ static struct judgement judge_runs(const struct sweep *sweep)
         subjects_add(&judgement.also,
                      subject_of_objective(NULL, deciding_objective(&sweep->objectives)));
     if (light == LIGHT_AMBER && first < HARM_COUNT && sweep_unexpected_harms(sweep))
-        judgement.deciding_length = strlen(/* the warning goes on to list all harms */
-                                           JOIN("; ", default_elector_warning(sweep->scenario),
-                                                sweep_harm_text(sweep, first)));
+        judgement.deciding_length =
+            strlen(/* the warning goes on to list all harms */
+                   JOIN("; ", setup_warning(sweep->scenario, &sweep->objectives),
+                        sweep_harm_text(sweep, first)));
     return judgement;
 }
 
