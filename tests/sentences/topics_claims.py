@@ -738,7 +738,7 @@ def stalled_by_fault(ctx: Context, name: str, wait: Range, fault: str, at: Range
 
 def began_then(ctx: Context, fault: str, at: Range) -> bool:
     """Returns whether a fault of that kind began at that time."""
-    nouns = {**NOUNS, "crash": ("crash", "power loss"), "stop": "shutdown", "restart": "restart"}
+    nouns: dict = {**NOUNS, "crash": ("crash", "power loss"), "stop": "shutdown", "restart": "restart"}
     entries = [ctx.trace.scenario["timeline"][one["item"]] for one in ctx.trace.find("action_begin", *at)]
     return any(fault.replace("network partition", "network isolation").startswith(nouns.get(entry["do"], ()))
                for entry in entries)
