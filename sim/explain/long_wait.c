@@ -22,7 +22,7 @@ static bool is_wait_unexplained(const struct run *run, const struct service_wait
         return false;
     const struct client_plan *plan = &run->scenario->clients[wait->flow.number - 1];
     uint64_t usual_ns = longest_request_interval_ns(plan, wait->flow.kind) +
-                        2 * health_of(run->cluster)->stall.usual_ns;
+                        2 * health_of(run->cluster)->stall.usual_for_clients_ns;
     uint64_t length_ns = wait_length_ns(wait);
     bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
     if (plan->kind == CLIENT_PRODUCES || is_harm || length_ns < usual_ns + LONG_WAIT_NS)

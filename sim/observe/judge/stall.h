@@ -20,8 +20,10 @@ struct stall_watch {
     uint64_t timeout_ns;         /* the longest election timeout of any node */
     uint64_t typical_timeout_ns; /* election timeout (upper end) of the median voter */
     uint64_t heartbeat_ns;       /* the leader's heartbeat interval */
-    uint64_t usual_ns; /* a wait up to this length is normal for the network and the disks */
-    uint64_t tolerated_pause_ns; /* usual_ns plus the shortest election timeout */
+    struct raft_set voters;      /* usual_ns and the limits follow from the links between these */
+    uint64_t usual_ns; /* a wait up to this length is normal for those links and the disks */
+    uint64_t usual_for_clients_ns; /* the same over all links, which a client's request may use */
+    uint64_t tolerated_pause_ns;   /* usual_ns plus the shortest election timeout */
     /* The leader counts as stalled if it waits longer than this for a commit, or for replies. Both
      * limits are at most tolerated_pause_ns. */
     uint64_t commit_limit_ns, reply_limit_ns;
@@ -31,6 +33,8 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster);
 /* Starts watching a leader that has just committed. */
 void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *cluster,
                         uint32_t leader);
+/* Sets the limits of the leader's waits for the voters that it has now. */
+void stall_follow_members(struct stall_watch *stall, const struct cluster_state *cluster);
 /* Returns true if the node is the watched leader and is still in the same term. */
 bool stall_is_watching(const struct stall_watch *stall, const struct cluster_state *cluster,
                        uint32_t id);
@@ -68,7 +72,7 @@ static inline uint64_t healthy_reply_wait_ns(const struct stall_watch *stall, ui
 uint64_t stall_tolerated_ns(const struct scenario *scenario, uint64_t shortest_timeout_ns);
 /* Returns the shortest election timeout of any node. */
 uint64_t shortest_election_ns(const struct scenario *scenario);
-/* Returns the longest election timeout of any node. */
+/* Returns the longest election timeout of any node that can take part. */
 uint64_t longest_timeout_ns(const struct scenario *scenario);
 /* Returns the median, over the voters, of the upper end of the election timeout range. */
 uint64_t typical_timeout_ns(const struct scenario *scenario);

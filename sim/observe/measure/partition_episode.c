@@ -43,14 +43,44 @@ static void begin(struct partition_episodes *episodes, uint32_t partition,
     init(episodes, partition, cause, begin_ns);
 }
 
+static void reopen(struct partition_episodes *episodes, uint32_t partition)
+{
+    struct partition_episode *episode = last(episodes, partition);
+    episode->outcome = PARTITION_OPEN;
+    episode->end_ns = UINT64_MAX;
+    episode->leader = 0;
+    episodes->states[partition].open = true;
+}
+
+/* Returns true if the leader came back after the decision to replace it, and has served no write.
+ */
+static bool has_resumed_in_vain(struct partition_episodes *episodes,
+                                const struct cluster_state *cluster, uint32_t partition)
+{
+    const struct partition_state *state = &episodes->states[partition];
+    const struct partition_episode *episode = last(episodes, partition);
+    if (episode->outcome != PARTITION_RESUMED || episode->elected_ns != UINT64_MAX ||
+        state->agreed == state->leader)
+        return false;
+    uint64_t decided_ns = state->decided_ns == UINT64_MAX ? episode->decided_ns : state->decided_ns;
+    bool acks_all = episodes->health.acks_all[cluster->scenario->layout.topic_of[partition]];
+    return decided_ns <= episode->end_ns && state->awaits_ack && (acks_all || state->awaits_record);
+}
+
 /* What was decided while the leader led is being done now. If it is replaced, the episode counts
  * from the fault. It never begins before the previous one ended: a decision can stay uncommitted
  * while the leader is cut off or paused, and that time belongs to the earlier episode. */
-static void begin_decided(struct partition_episodes *episodes, uint32_t partition, uint64_t now_ns)
+static void begin_decided(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                          uint32_t partition)
 {
     struct partition_state *state = &episodes->states[partition];
+    if (has_resumed_in_vain(episodes, cluster, partition)) {
+        reopen(episodes, partition);
+        last(episodes, partition)->produced_ns = UINT64_MAX;
+        return;
+    }
     if (state->decided_ns == UINT64_MAX) {
-        begin(episodes, partition, PARTITION_LOST_UNPLANNED, now_ns);
+        begin(episodes, partition, PARTITION_LOST_UNPLANNED, cluster->now_ns);
         return;
     }
     uint64_t earliest_ns = last(episodes, partition)->end_ns;
@@ -128,14 +158,11 @@ static void review_stuck(struct partition_episodes *episodes, uint32_t partition
             episode->lost == state->leader ? PARTITION_RESUMED : PARTITION_ELECTED);
     if (!failed || state->open)
         return;
-    if (partition_open_gap(episodes, partition)) {
-        episode->outcome = PARTITION_OPEN;
-        episode->end_ns = UINT64_MAX;
-        episode->leader = 0;
-    } else {
+    if (partition_open_gap(episodes, partition))
+        reopen(episodes, partition);
+    else
         begin(episodes, partition, PARTITION_LOST_STUCK, now_ns);
-    }
-    state->open = state->stuck = true;
+    state->stuck = true;
 }
 
 /* The leader is lost to a fault that began at `fault_ns`. If that fault had made it stuck, the open
@@ -381,7 +408,7 @@ static void changed(struct partition_episodes *episodes, const struct cluster_st
     state->agreed = (uint16_t)record->peer;
     state->deposed |= state->agreed != state->leader;
     if (!state->open)
-        begin_decided(episodes, partition, cluster->now_ns);
+        begin_decided(episodes, cluster, partition);
     struct partition_episode *episode = last(episodes, partition);
     if (episode->decided_ns == UINT64_MAX && state->decided_ns != UINT64_MAX) {
         episode->decided_ns = state->decided_ns;
@@ -439,7 +466,7 @@ static void left(struct partition_episodes *episodes, const struct cluster_state
     if (!state->open && !cluster->nodes[record->node]->running)
         begin(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
     else if (!state->open)
-        begin_decided(episodes, partition, cluster->now_ns);
+        begin_decided(episodes, cluster, partition);
     else if (!cluster->nodes[record->node]->running)
         name_cause(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
     stop(episodes, partition);
