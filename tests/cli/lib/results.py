@@ -11,7 +11,7 @@ import subprocess
 import sys
 
 READ = {"started", "crashed", "term", "campaign", "became_leader", "follows", "committed",
-        "transferring", "action_begin", "action_end", "proposed", "applied", "partition_changed",
+        "transferring", "action_begin", "action_end", "command_sent", "serving", "applied", "partition_changed",
         "partition_led", "partition_left", "produced", "acked", "not_received", "end"}
 Election = collections.namedtuple("Election", "cause failover converged changed first_term")
 
@@ -132,33 +132,30 @@ def longest_producer_wait(records):
 def longest_client_wait(records):
     """Returns the longest time that a client waited for a commit, in nanoseconds.
 
-    Assumes that the scenario has one client, so every log entry except a new leader's no-op is a command from it.
-    Also assumes that a working leader commits a command before the next is sent. The pause before that one is no wait."""
-    since, longest, committed = None, None, 0
-    serving: int | None = None
-    idle: int | None = None
-    asked: int = 0
-    leader, leader_down = None, True
-    empty: set = set()
+    Assumes that the scenario has one client, and that commands are committed in order. While a leader works, the pause
+    before the command that ends a wait is no part of it."""
+    sent: dict[int, tuple[int, int]] = {}  # When each outstanding command was sent, and since when a leader had worked.
+    waiting: list[int] = []  # The commands of the current wait.
+    longest, serving, started = None, None, 0
     for r in records:
-        if r["record"] == "proposed":
-            idle = None
-            if since is not None and serving is not None:
-                idle = serving if serving > asked else asked
-            asked = r["at_ns"]
-            since = asked if since is None else since
-        elif r["record"] == "not_received" and since is None and leader_down:
-            since = asked = r["at_ns"]
-        elif r["record"] == "crashed":
-            leader_down |= r["node"] == leader
-        elif r["record"] == "became_leader":
-            serving = idle = None
-            leader, leader_down = r["node"], False
-            empty = {i for i in empty if i < r["index"]} | {r["index"]}
-        elif r["record"] == "committed" and r["index"] > committed:
-            if since is not None and set(range(committed + 1, r["index"] + 1)) - empty:
-                longest, since = max(longest or 0, (idle or r["at_ns"]) - since, r["at_ns"] - asked), None
-            committed, serving = r["index"], serving or r["at_ns"]
+        if r["record"] == "serving":
+            serving = r["at_ns"] if r["node"] else None
+        elif r["record"] == "command_sent":
+            sent[r["command"]] = r["at_ns"], r["at_ns"] if serving is None else serving
+            waiting.append(r["command"])
+        elif r["record"] == "not_received" and serving is not None and r["command"] in waiting:
+            waiting.remove(r["command"])
+        elif r["record"] == "committed":
+            for command in filter(sent.__contains__, r["commands"]):
+                earlier = [sent[one][0] for one in waiting if one < command]
+                since = sent[waiting[0]][0] if waiting else r["at_ns"]
+                at, led_since = sent.pop(command)
+                pause = at - max(earlier[-1], led_since) if earlier else 0
+                if longest is None:  # The first wait belongs to the cold start.
+                    longest, started = 0, r["at_ns"]
+                else:
+                    longest = max(longest, r["at_ns"] - since - pause, r["at_ns"] - at if at >= started else 0)
+                waiting = []
     return longest
 
 
