@@ -27,6 +27,7 @@ struct objective_answer {
     bool doubted_by_wait;    /* undecided, for a reason in waiting.h */
     bool too_close;          /* met or missed, but the interval of its percentile spans the limit */
     bool without_cold_start; /* a fault replaced no leader, so that run has no convergence time */
+    bool only_cold_start;    /* missed, but only by the requests that failed in the cold start */
     bool has_seed;
     uint64_t seed;        /* the seed of the run with the worst value */
     uint64_t runs_needed; /* runs needed to judge the percentile, if there were too few; or 0 */
@@ -71,6 +72,9 @@ struct objective_tally {
     uint64_t *unfired;
     struct wait_effects waits; /* kept even without objectives, for the checks of a sweep */
     struct missed_faults missed_faults;
+    /* The runs with a SAMPLE_LATER_FAILURES, and the highest of those. */
+    uint64_t later_failure_runs;
+    double later_failed_share;
     /* The Raft leader, and a partition's leader, had an outage in some run. */
     bool leader_failed, partitions_failed;
     uint32_t open_states;   /* account.open of all runs */

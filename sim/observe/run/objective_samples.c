@@ -1,6 +1,7 @@
 #include "sim/observe/run/objective_samples.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "sim/base/paths.h"
 #include "sim/observe/measure/outage.h"
@@ -227,6 +228,32 @@ static void record_missed_faults(struct run *run)
             append_sample(run, samples[i]);
 }
 
+bool limits_failed_share(const struct expectation *objective)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    return expectation_resolve(objective, &ref, &statistic) &&
+           strcmp(ref.metric->name, "client.failed_share") == 0;
+}
+
+static void record_later_failures(struct run *run)
+{
+    const struct expectations *objectives = &run->scenario->objectives;
+    bool is_limited = false;
+    for (uint32_t i = 0; i < objectives->count; i++)
+        is_limited |= limits_failed_share(&objectives->items[i]);
+    if (!is_limited)
+        return;
+    double highest = 0;
+    for (struct flow_id id = {1, 0}; id.number <= run->scenario->client_count; id.number++)
+        for (id.kind = 0; id.kind < FLOW_PARTITION; id.kind++) {
+            const struct client_flow *client = client_flow_at(measures_service(run->measures), id);
+            highest =
+                fmax(highest, share_of_requests(client, client->failed - client->cold_failed));
+        }
+    add_sample(run, 0, SAMPLE_LATER_FAILURES, highest);
+}
+
 void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;
@@ -235,6 +262,7 @@ void run_sample_objectives(struct run *run)
     if (run->scenario->waits_for_health)
         record_wait(run);
     record_missed_faults(run);
+    record_later_failures(run);
     for (uint32_t i = 0; i < objectives->count; i++) {
         struct metric_ref ref;
         const char *statistic;

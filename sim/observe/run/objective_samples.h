@@ -25,4 +25,6 @@ bool objective_must_be_decided(const struct scenario *scenario,
 bool count_may_keep_growing(const struct scenario *scenario, const struct metric *metric,
                             uint32_t open, uint32_t harms);
 
+bool limits_failed_share(const struct expectation *objective);
+
 #endif
