@@ -7,7 +7,9 @@ inputs:
       The system that you run, such as kubeadm. The step then tests the cluster in `settings` against the standard
       faults, and ignores `scenarios`
   scenarios:
-    description: Files and folders of your repository, separated by spaces. The step fails if one is missing
+    description: >-
+      Files and folders of your repository, separated by spaces. The step fails if one is missing. Its summary lists
+      the scenarios and baselines that were changed or removed since the base commit
     default: scenarios/
   junit:
     description: Where the results go as JUnit XML. For NAME.xml, a page goes into the folder NAME-page

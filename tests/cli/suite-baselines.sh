@@ -47,3 +47,52 @@ write_scenario once nomad "$(leader_fault crash 9s)"
 check_exit_status "a slow baseline is saved" 0 baseline save "$folder/once.json" --set raft_multiplier=2
 check_exit_status "a crash exercises raft_multiplier as a whole" 0 test "$folder/once.json" --strict
 check_exit_status "a lease that was set apart from it is not judged" 6 test "$folder/once.json" --set $lease
+
+# ---- a verdict covers the seeds that only the baseline has ----
+
+plan rare '{"duration": "14s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.6"}}, "strict": true,
+    "timeline": [{"at": "5s", "do": "crash", "node": ["n1", "n2"], "for": "8s"},
+                 {"at": "9s", "do": "pause", "node": "random", "for": {"uniform": ["100ms", "2.3s"]}}]}'
+rare=$folder/rare.json
+"$program" baseline save "$rare" --runs 30 >"$folder/out"
+harmed=$(unwrapped | grep -oE '[0-9]+ of 30 runs' | head -n 1)
+for flags in "" "--runs 1"; do
+    read -ra words <<<"$flags"
+    check_exit_status "a harm that only the baseline's seeds have passes test --strict $flags" 0 test --strict "$rare" "${words[@]}"
+    holds "  with a warning that counts them" judged WARN "${harmed:-no harm was saved}"
+done
+plan expected "$(jq '.expected_harms = ["not-survived", "long-outage"]' "$rare")"
+"$program" baseline save "$folder/expected.json" --runs 30 >/dev/null
+check_exit_status "an expected harm on those seeds passes" 0 test "$folder/expected.json"
+holds "  and is named" judged WARN "as expected" "of 30 runs"
+
+plan fast '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6", "election_ticks": 20}},
+    "network": {"transport": "tcp", "latency": {"lognormal": ["0.8ms", 0.3]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
+    "timeline": [{"at": "4500ms", "do": "crash", "node": "leader"}]}'
+fast=$folder/fast.json
+limit=$("$program" run "$fast" --format json | jq '.metrics["failover.total_ms"].max + 1 | floor')
+plan checked "$(jq --arg limit "<= ${limit}ms" '.expect = {"failover.total_ms.max": $limit}' "$fast")"
+plan promised "$(jq --arg limit "<= ${limit}ms" '.objectives = {failover_ms: $limit} | .sweep.seeds = "1..1"' "$fast")"
+"$program" baseline save "$fast" "$folder/checked.json" "$folder/promised.json" --runs 40 >/dev/null
+check_exit_status "a check that fails only on those seeds passes" 0 test --strict "$folder/checked.json"
+holds "  with a warning" judged WARN "failover.total_ms.max" "of the baseline's 40 seeds"
+check_exit_status "so does an objective" 0 test --strict "$folder/promised.json" --runs 1
+holds "  with a warning" judged WARN "on the baseline's 40 seeds"
+
+# ---- a gain should be saved ----
+
+plan unmeasured "$(jq 'del(.network, .disk)' "$fast")"
+"$program" baseline save "$folder/unmeasured.json" --runs 40 >/dev/null
+keep="save the baseline to keep this" gain=cluster.raft.election_ticks=10
+for command in "test --strict" "baseline check"; do
+    read -ra words <<<"$command"
+    check_exit_status "$command: a gain passes" 0 "${words[@]}" "$fast" --set $gain
+    holds "  with the advice to save it" judged PASS "$keep"
+    check_exit_status "$command: an unchanged scenario passes" 0 "${words[@]}" "$fast"
+    holds "  without that advice" lacks "$keep"
+    check_exit_status "$command: a gain from a timeout that is not advised passes" 0 "${words[@]}" "$folder/unmeasured.json" --set $gain
+    holds "  with a warning, and without that advice" eval 'judged WARN && lacks "$keep"'
+done
+plan plain '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'
+check_exit_status "a gain in one of two scenarios passes" 0 test "$fast" "$folder/plain.json" --set $gain --summary "$folder/gain.md"
+holds "  and the summary's verdict has the advice" grep -q "PASS.*fast improved, so $keep" "$folder/gain.md"

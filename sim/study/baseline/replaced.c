@@ -8,6 +8,7 @@
 
 #include "sim/base/object.h"
 #include "sim/base/statistics.h"
+#include "sim/config/lookup/shape.h"
 #include "sim/study/baseline/baseline.h"
 
 static const struct {
@@ -138,6 +139,12 @@ static const char *result_value_text(const char *metric, double value)
     return metric_named(metric).metric->unit == UNIT_MS ? str_span_ms(value) : str_number(value, 3);
 }
 
+void baseline_write_edits(struct strs edits, struct doc *doc)
+{
+    for (size_t i = 0; i < edits.count; i++)
+        DOC_SAY(doc, edits.items[i], .label = "    change", .indent = 12);
+}
+
 void baseline_write_replacement(const struct baseline_replacement *replacement, struct doc *doc)
 {
     const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
@@ -159,8 +166,7 @@ void baseline_write_replacement(const struct baseline_replacement *replacement, 
                               str_count(old->harms[row]), str_counted(seed_count(old), "run"),
                               str_count(now->harms[row]), str_count(seed_count(now))));
     doc_print(doc, "    Compared with the baseline that it replaces:\n");
-    for (size_t i = 0; i < replacement->edits.count; i++)
-        DOC_SAY(doc, replacement->edits.items[i], .label = "    change", .indent = 12);
+    baseline_write_edits(replacement->edits, doc);
     if (old->first != now->first || old->last != now->last)
         doc_print(doc, "    change  seeds: %s → %s\n", seeds_text(old), seeds_text(now));
     if (!results.count)
@@ -186,4 +192,75 @@ cJSON *baseline_replacement_to_json(const struct baseline_replacement *replaceme
                                    KEY("now", now->harms[row])));
     return OBJECT(KEY("seeds", seeds_text(old)), KEY("edits", replacement->edits),
                   KEY("results", results), KEY("harms", harms));
+}
+
+/* ---- two versions of a file ---- */
+
+struct strs baseline_edits_for_review(const struct scenario *old, const struct scenario *now)
+{
+    struct strs edits = baseline_edits_between(old, now, &(struct settings){0});
+    strs_add(&edits, IF(old->strict != now->strict, STRICT_KEY ": %s",
+                        now->strict ? "false → true" : "true → false"));
+    struct text risks = {0};
+    if (old->deployed_shape && now->deployed_shape)
+        shape_add_differences(old->deployed_shape, now->deployed_shape, SHAPE_RISKS_ONLY, &risks);
+    const char *list = str_take(&risks);
+    strs_add(&edits, IF(*list, "not simulated: %s", list));
+    return edits;
+}
+
+/* Returns the version of raftsim that saved the file. */
+static const char *saved_by(const char *path)
+{
+    struct baseline baseline;
+    struct error ignored;
+    const char *version =
+        baseline_open(&baseline, path, &ignored) ? str_escaped(baseline.program) : "";
+    baseline_close(&baseline);
+    return version;
+}
+
+static struct strs without_items(struct strs list, struct strs unwanted)
+{
+    struct strs rest = {0};
+    for (size_t i = 0; i < list.count; i++) {
+        size_t at = 0;
+        while (at < unwanted.count && strcmp(unwanted.items[at], list.items[i]) != 0)
+            at++;
+        if (at == unwanted.count)
+            strs_add(&rest, list.items[i]);
+    }
+    return rest;
+}
+
+static void write_note(const char *words, struct doc *doc)
+{
+    DOC_SAY(doc, words, .label = "    note", .indent = 12);
+}
+
+void baseline_write_file_changes(const char *old_path, const char *path, const struct scenario *now,
+                                 struct strs shown, struct doc *doc)
+{
+    struct baseline_replacement replacement = {.old = baseline_summarise(old_path),
+                                               .now = baseline_summarise(path)};
+    if (!replacement.old.is_read || !replacement.now.is_read) {
+        write_note(str("raftsim cannot read the %s file, so the results are not compared",
+                       replacement.now.is_read ? "old" : "new"),
+                   doc);
+        return;
+    }
+    struct scenario before = {0}, after = {0};
+    bool has_scenarios = baseline_read_stored_scenario(&before, old_path, now) &&
+                         baseline_read_stored_scenario(&after, path, now);
+    if (has_scenarios)
+        replacement.edits = without_items(baseline_edits_for_review(&before, &after), shown);
+    const char *old_version = saved_by(old_path), *version = saved_by(path);
+    strs_add(&replacement.edits,
+             IF(strcmp(old_version, version) != 0, "raftsim: %s → %s", old_version, version));
+    baseline_write_replacement(&replacement, doc);
+    write_note(IF(!has_scenarios, "one of the files stores no scenario that raftsim can read, so "
+                                  "their settings and faults are not compared"),
+               doc);
+    scenario_close(&before);
+    scenario_close(&after);
 }

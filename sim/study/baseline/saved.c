@@ -195,24 +195,38 @@ static uint32_t key_of_edit(const char *edit)
     return 0;
 }
 
-struct strs baseline_edits(const struct scenario *now, const struct settings *typed)
+struct strs baseline_edits_between(const struct scenario *saved, const struct scenario *now,
+                                   const struct settings *typed)
+{
+    const struct strs all = describe_scenario_changes(saved, now, typed);
+    uint32_t respelled = ~(find_changed_keys(saved, now) | CHANGED_LOAD);
+    struct strs edits = {0};
+    for (size_t i = 0; i < all.count; i++)
+        if (!(key_of_edit(all.items[i]) & respelled))
+            strs_add(&edits, all.items[i]);
+    return edits;
+}
+
+bool baseline_read_stored_scenario(struct scenario *saved, const char *path,
+                                   const struct scenario *now)
 {
     struct baseline baseline = {0};
-    struct scenario saved = {0};
-    struct strs edits = {0};
     struct error ignored;
-    bool opened = baseline_open(&baseline, baseline_path(now->file), &ignored) && baseline.text;
+    bool opened = baseline_open(&baseline, path, &ignored) && baseline.text;
     if (opened)
         baseline_use_current_code(&baseline, now);
-    if (opened && variant_read(&saved, now->file, baseline.text, NULL, &ignored)) {
-        const struct strs all = describe_scenario_changes(&saved, now, typed);
-        uint32_t respelled = ~(find_changed_keys(&saved, now) | CHANGED_LOAD);
-        for (size_t i = 0; i < all.count; i++)
-            if (!(key_of_edit(all.items[i]) & respelled))
-                strs_add(&edits, all.items[i]);
-    }
-    scenario_close(&saved);
+    bool read = opened && variant_read(saved, now->file, baseline.text, NULL, &ignored);
     baseline_close(&baseline);
+    return read;
+}
+
+struct strs baseline_edits(const struct scenario *now, const struct settings *typed)
+{
+    struct scenario saved = {0};
+    struct strs edits = {0};
+    if (baseline_read_stored_scenario(&saved, baseline_path(now->file), now))
+        edits = baseline_edits_between(&saved, now, typed);
+    scenario_close(&saved);
     return edits;
 }
 

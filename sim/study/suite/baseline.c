@@ -107,6 +107,12 @@ static void print_failed_run(const struct suite *suite, const struct suite_case 
     suite_command_line("again", JOIN(" ", suite_seed_command(suite, one, seed), verify), doc);
 }
 
+static const char *save_command(const struct suite *suite, const struct suite_case *one)
+{
+    return str("%s%s", suite_command(suite, one, "baseline save"),
+               baseline_save_flags(one->baseline));
+}
+
 /* Returns the details of a failed baseline check, with commands to run next. The caller frees
  * it. */
 static char *describe_failure(const struct suite *suite, const struct suite_case *one)
@@ -118,9 +124,8 @@ static char *describe_failure(const struct suite *suite, const struct suite_case
     } else {
         const struct judgement told = judge_change_from_baseline(one->baseline);
         baseline_write_changes(one->baseline, &told, &doc);
-        const char *save = suite_command(suite, one, "baseline save");
         suite_command_line("again", suite_command(suite, one, "baseline check"), &doc);
-        suite_command_line("accept", str("%s%s", save, baseline_save_flags(one->baseline)), &doc);
+        suite_command_line("accept", save_command(suite, one), &doc);
     }
     return doc_take(&doc);
 }
@@ -166,6 +171,8 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
     describe_change_from_baseline(one);
     one->veto = copy_unless_empty(baseline_veto_text(check));
     one->upgrade = copy_unless_empty(text_of(&check->upgrade));
+    if (baseline_has_gain_to_keep(check))
+        one->save_command = copy_text(save_command(suite, one));
     if (check->verdict != VERDICT_PASS) {
         enum suite_kind kind =
             check->verdict == VERDICT_EXPECTATION ? SUITE_WORSE : suite_kind_of(check->verdict);

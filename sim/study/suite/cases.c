@@ -160,6 +160,11 @@ bool suite_case_lost_data(const struct suite_case *one)
     return false;
 }
 
+bool suite_case_has_gain_to_keep(const struct suite_case *one)
+{
+    return one->kind == SUITE_PASSED && one->save_command;
+}
+
 /* Returns a sort key that is lowest for data loss, then follows the outcome, then the harms. */
 static uint32_t severity_rank(const struct suite_case *one)
 {

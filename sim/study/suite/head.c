@@ -31,6 +31,8 @@ static struct findings case_findings(const struct suite_case *one)
                                       one->compared_with, one->change_words));
     if (one->kind != SUITE_OVERTAKEN)
         findings_add_caveat(&findings, overtaken_fault_warning(&one->objectives));
+    if (one->kind == SUITE_AMBER)
+        findings_add_caveat(&findings, IF(one->missed_elsewhere, "%s", one->missed_elsewhere));
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
     named |= one->seeds ? 0 : one->stated;
     bool is_about_own_run = !one->seeds || (one->failure_count && one->failures[0].own);
@@ -72,6 +74,9 @@ struct head suite_case_head(const struct suite *suite, const struct suite_case *
         /* In a terminal, the commands of a failure follow its details. */
         head.command = suite_replay_command(suite, one);
         head.command_label = "again";
+    } else if (suite_case_has_gain_to_keep(one)) {
+        head.command = one->save_command;
+        head.command_label = "save";
     }
     return head;
 }

@@ -65,7 +65,8 @@ const char *suite_replay_command(const struct suite *suite, const struct suite_c
         return suite_seed_command(suite, one, failure->seed);
     if (failure && failure->source == SUITE_OF_SWEEP)
         return suite_command(suite, one, "sweep");
-    if (failure || one->kind == SUITE_VETOED || one->kind == SUITE_UPGRADED)
+    if (failure || one->kind == SUITE_MISSED_ELSEWHERE || one->kind == SUITE_VETOED ||
+        one->kind == SUITE_UPGRADED)
         return suite_command(suite, one, "baseline check");
     if (!harms)
         return suite_command(suite, one, "run");
