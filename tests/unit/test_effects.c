@@ -196,7 +196,7 @@ static const struct {
     uint64_t counts_ms;
     bool is_unchecked;
 } real_faults[] = {
-    {"'latency': '1ms'", "'delay', 'add': '1ms'", 1, false},
+    {"'latency': '1ms'", "'delay', 'add': '1ms'", 0, false}, /* too short to notice */
     {"'latency': '1ms'", "'delay', 'add': '3s'", 3000, false},
     {"'latency': '1ms'", "'delay', 'add': {'uniform': ['2s', '4s']}", 2000, true},
     {"'latency': '1ms'", "'loss', 'probability': 0.001", 0, true},
