@@ -294,6 +294,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     notes_print(&job->scenario, NULL, doc);
     DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
     DOC_SAY(doc, baseline_veto_text(check), .indent = 4);
+    DOC_SAY(doc, baseline_unguarded_text(check), .indent = 4);
     if (baseline_is_outdated(check))
         DOC_SAY(doc, baseline_outdated_text(check), .indent = 4);
     else if (!is_broken(check->verdict))

@@ -716,11 +716,26 @@ static uint32_t find_defaults_mark(struct excerpt file)
     return 0;
 }
 
+static uint64_t hash_of_known_keys(const struct lookup *lookup)
+{
+    uint64_t hash = 0;
+    for (size_t i = 0; i < lookup->wanted_count; i++)
+        hash += name_hash(lookup->wanted[i].name);
+    for (size_t i = 0; i < lookup->shape_key_count; i++) {
+        const struct shape_key *key = lookup->shape_keys[i];
+        hash += name_hash(JOIN(" ", key->name, key->paths, key->within));
+    }
+    for (uint32_t i = 0; i < lookup->danger_count; i++)
+        hash += lookup->dangers[i]->of_pods ? name_hash(lookup->dangers[i]->name) : 0;
+    return hash;
+}
+
 bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size_t count,
                           struct error *error)
 {
     must(lookup->wanted_count <= WANTED_MAX);
     outline_open(&lookup->outline, files, count);
+    lookup->shape.reader = hash_of_known_keys(lookup);
     for (size_t i = 0; i < count; i++) {
         lookup->shape.digest = lookup->shape.digest * 31 + name_hash(files[i].text);
         if (!lookup->defaults_line)

@@ -167,6 +167,7 @@ void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t 
 
 void shape_tally(struct cluster_shape *shape, struct key_tally new)
 {
+    new.value &= UINT16_MAX; /* Baselines store it, so it must not identify a secret. */
     for (struct key_tally *old = shape->tallies; old < shape->tallies + shape->tally_count; old++)
         if (old->key == new.key && old->value == new.value && old->section == new.section &&
             old->depth == new.depth) {
@@ -202,9 +203,10 @@ static bool begin_difference(struct shape_pair *pair, bool is_risk)
     return true;
 }
 
-static void add_way_to_accept(struct text *text, const char *name)
+static void add_way_to_accept(const struct shape_pair *pair, const char *name)
 {
-    text_add(text, " (if intended, add --accept-change %s)", name);
+    if (!pair->a->is_from_record)
+        text_add(pair->text, " (if intended, add --accept-change %s)", name);
 }
 
 /* Returns true if the simulation does not use the file's count: the scenario overrides it, or it is
@@ -248,9 +250,10 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
         old->state == SHAPE_UNREADABLE && new->state == SHAPE_UNREADABLE
             ? "changed, and cannot be counted"
             : str("%s to %s", describe_stated_value(part, old), describe_stated_value(part, new));
-    text_add(pair->text, "%s (%s: %s)", part_names[part], new->state ? new->key : old->key, change);
+    text_add(pair->text, "%s (%s)", part_names[part],
+             JOIN(": ", new->state ? new->key : old->key, change));
     if (is_risk && !new->is_contradiction)
-        add_way_to_accept(pair->text, accepted_names[part]);
+        add_way_to_accept(pair, accepted_names[part]);
 }
 
 /* The occurrences of a tally's key. */
@@ -274,6 +277,21 @@ static struct key_counts count_key(const struct cluster_shape *shape, const stru
             counts.at_least += one->number >= like->number ? one->count : 0U;
         }
     return counts;
+}
+
+bool shape_key_may_set_size(const struct cluster_shape *shape, uint32_t key)
+{
+    for (const struct shape_count *size = shape->facts; size < shape->facts + SHAPE_ROLES; size++)
+        for (uint32_t i = 0; size->state != SHAPE_STATED && i < shape->tally_count; i++) {
+            const struct key_tally *one = &shape->tallies[i];
+            if (one->key != key || size->simulated < 2)
+                continue;
+            const struct key_counts counts = count_key(shape, one);
+            if (one->number == size->simulated || counts.equal == size->simulated ||
+                counts.all == size->simulated)
+                return true;
+        }
+    return false;
 }
 
 /* Lists the keys whose number, length or occurrences fell from `size`. A key or value that
@@ -314,7 +332,7 @@ static void report_unread_size(struct shape_pair *pair, size_t role)
         return;
     text_add(pair->text, "%s, which may now give fewer than %u %s", key, old->simulated,
              part_names[role]);
-    add_way_to_accept(pair->text, accepted_names[role]);
+    add_way_to_accept(pair, accepted_names[role]);
 }
 
 static void report_unread(struct shape_pair *pair, const char *name, const char *why)
@@ -325,7 +343,7 @@ static void report_unread(struct shape_pair *pair, const char *name, const char 
     if (pair->b->accepts_unread)
         return;
     text_add(pair->text, ", which %s", why);
-    add_way_to_accept(pair->text, UNREAD);
+    add_way_to_accept(pair, UNREAD);
 }
 
 static void report_overridden_difference(struct shape_pair *pair, const char *key)
@@ -342,13 +360,15 @@ static void report_overridden_difference(struct shape_pair *pair, const char *ke
     if (either->cause != CAUSE_OVERRIDDEN || !begin_difference(pair, !pair->b->accepts_overridden))
         return;
     text_add(pair->text, "%s", key);
-    if (!a || !b || strcmp(a->value, b->value) != 0)
+    if (a && pair->a->is_from_record)
+        text_add(pair->text, "%s", IF(b, " (now %s)", b->value));
+    else if (!a || !b || strcmp(a->value, b->value) != 0)
         text_add(pair->text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");
     if (b && b->line)
         text_add(pair->text, " on line %u", b->line);
     text_add(pair->text, ", which a flag or the scenario overrides");
     if (!pair->b->accepts_overridden)
-        add_way_to_accept(pair->text, OVERRIDDEN);
+        add_way_to_accept(pair, OVERRIDDEN);
 }
 
 uint32_t danger_value_hash(const char *value, size_t size)
@@ -430,7 +450,7 @@ static void report_danger(struct shape_pair *pair, const struct danger_state *a,
         text_add(pair->text, " is changed, but raftsim always uses %s", danger->if_unset);
     else
         text_add(pair->text, " is %s, so %s", changes[danger->when], danger->why);
-    add_way_to_accept(pair->text, danger->name);
+    add_way_to_accept(pair, danger->name);
 }
 
 /* Lists the keys of `own` that `other` lacks, and if `with_changed`, those whose values differ. */

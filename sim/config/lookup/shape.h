@@ -151,6 +151,7 @@ struct key_tally {
 
 struct cluster_shape {
     uint64_t digest; /* a hash of the files' text */
+    uint64_t reader; /* a hash of the keys that raftsim looked for */
     struct shape_count facts[SHAPE_PARTS];
     struct shape_count lose_disks[SHAPE_ROLES]; /* 1 if a replaced pod has an empty disk */
     struct shape_count together[SHAPE_ROLES];   /* how many pods can go down at once */
@@ -164,6 +165,8 @@ struct cluster_shape {
     uint32_t topic_count, danger_count, unapplied_count, other_count;
     bool accepts_fact[SHAPE_PARTS], accepts_overridden, accepts_unread;
     bool is_foreign; /* the files are not recognised as the system's */
+    /* The shape has no texts, and --accept-change does not apply; see shape_record.h. */
+    bool is_from_record;
 };
 
 /* Returns true if the exact count (of voters, for example) is known, from the file or by
@@ -181,6 +184,8 @@ void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
 void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text);
 void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t hash);
 void shape_tally(struct cluster_shape *shape, struct key_tally new);
+/* Returns true if the number of servers was not read, and the key with this hash may set it. */
+bool shape_key_may_set_size(const struct cluster_shape *shape, uint32_t key);
 /* Records the lost disks, or the shared failures, as overridden. */
 void shape_override_disks(struct cluster_shape *shape);
 void shape_override_together(struct cluster_shape *shape);

@@ -1,5 +1,6 @@
 #include "sim/study/baseline/baseline.h"
 
+#include <cjson/cJSON.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -92,6 +93,7 @@ void baseline_close(struct baseline *baseline)
         free(baseline->kept[i]);
     free(baseline->program);
     free(baseline->text);
+    cJSON_Delete(baseline->guards);
     *baseline = (struct baseline){0};
 }
 

@@ -109,6 +109,7 @@ static void print_head(const struct baseline *baseline, const struct runs *runs,
                          KEY("trace_hash", tree_of_hash(side->sweep.hash)), KEY("gated", gated),
                          KEY("kept", kept), KEY("harms", harms), KEY("amounts", (bool)true),
                          KEY("size", baseline->size), KEY("packed", baseline->packed),
+                         KEY("guards", guards_to_record(side->plan)),
                          KEY("scenario", cJSON_CreateRaw(side->plan->text)));
     char *line = cJSON_PrintUnformatted(head);
     must(line != NULL);
@@ -207,6 +208,8 @@ static bool read_head(struct baseline *baseline, const cJSON *head)
     baseline->has_amounts = cJSON_IsTrue(json_member(head, "amounts"));
     if (cJSON_IsObject(json_member(head, "scenario")))
         baseline->text = json_text(json_member(head, "scenario"));
+    if (cJSON_IsObject(json_member(head, "guards")))
+        baseline->guards = cJSON_Duplicate(json_member(head, "guards"), true);
     return rows_of(json_member(head, "harms"), baseline) &&
            hash_of(head, "plan", &baseline->plan) &&
            hash_of(head, "trace_hash", &baseline->trace_hash) &&

@@ -184,6 +184,13 @@ bool baseline_read_saved_scenario(struct baseline_check *check, struct error *er
     return true;
 }
 
+struct risks baseline_risks(const struct baseline *baseline, const struct scenario *saved,
+                            const struct scenario *now)
+{
+    return find_risks_since_baseline(saved, baseline->guards,
+                                     strcmp(baseline->program, RAFTSIM_VERSION) == 0, now);
+}
+
 /* ---- in words ---- */
 
 /* Returns the bit of enum changed_key for the key that an edit's line begins with, or 0. */

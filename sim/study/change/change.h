@@ -6,6 +6,7 @@
 #include "sim/study/change/criteria.h"
 #include "sim/study/change/exercise.h"
 #include "sim/study/change/harms.h"
+#include "sim/study/change/risks.h"
 #include "sim/study/needless/needless.h"
 
 /* A reason that overrides the verdict from comparing the harms and metrics of A (the original
@@ -52,8 +53,10 @@ struct change_verdict {
     /* True if the changed scenario's runs are all undecided, or are undecided significantly more
      * often than the original's. A run is undecided if, for example, its fault hit nothing. */
     bool undecided;
-    /* The changed settings that no run put to the test. */
+    /* The changed settings that no run put to the test, and then the risks (risks.h). */
     struct differences unexercised;
+    bool has_risky_settings, loses_redundancy;
+    struct text unguarded; /* see struct risks */
     /* Explains why the changed scenario's shorter timeout is too risky to recommend
      * (needless/shorter.h). Empty if there is no such risk. */
     struct text veto;
@@ -64,7 +67,7 @@ enum change_depth {
     JUDGE_RUNS,    /* harms, times and acknowledgements, as between the rows of a study */
     JUDGE_MARGINS, /* whether the faster side's timeouts are too short */
     JUDGE_RISKS,   /* undecided runs and needless elections */
-    JUDGE_SETTINGS /* changed settings that no run tested */
+    JUDGE_SETTINGS /* changed settings that no run tested, and risks */
 };
 
 struct change_request {
@@ -75,6 +78,7 @@ struct change_request {
     enum change_depth depth;
     const struct objective_answers *objectives[2]; /* of both sides, or NULL to ignore them */
     bool with_paired_median;                       /* see judges_paired_median */
+    const struct risks *risks; /* if the sides cannot tell them, as with a baseline; else NULL */
 };
 struct change_verdict judge_change(const struct change_request *request);
 /* Returns true if a further objective that only A meets would make B worse. */
@@ -100,6 +104,8 @@ bool change_fails_far_more_requests(const struct change_verdict *verdict);
 /* Returns true if one side keeps data offline that the other destroys. People must weigh that,
  * whatever the rating is. */
 bool change_trades_data(const struct change_verdict *verdict);
+/* Returns true if the change alters a dangerous setting or reduces redundancy. */
+bool change_has_risk(const struct change_verdict *verdict);
 /* Returns true if a change has a risky shorter timeout, or a regression that a gain outweighs. */
 bool change_has_cost(const struct change_verdict *verdict);
 /* Returns true if a passing change deserves a warning: for a cost, a harm or a failed check. */

@@ -13,10 +13,9 @@
  * that are already known to be tested, and newly tested ones are added to it. This may run the
  * seeds again. The result is empty unless all seeds were run. The caller closes it. */
 struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after);
-/* If two configuration files differ in settings that raftsim does not simulate, adds one entry
- * to `found` that lists them. */
-void add_unsimulated_settings(struct differences *found, const struct cluster_shape *first,
-                              const struct cluster_shape *second);
+/* Adds an entry to `found` for each of these two kinds of risk, unless it is empty; see risks.h. */
+void add_unsimulated_settings(struct differences *found, const char *settings);
+void add_lost_redundancy(struct differences *found, const char *redundancy);
 /* Lists the changed settings that are neither simulated nor dangerous. A shape may be NULL. */
 const char *list_other_changes(const struct cluster_shape *first,
                                const struct cluster_shape *second);

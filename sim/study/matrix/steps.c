@@ -129,16 +129,16 @@ const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32
     if (from == to)
         return change;
     double tolerance = report->judged ? report->variants[1].change.deciding->tolerance.share : 0;
-    struct change_verdict verdict =
-        judge_change(&(struct change_request){report->runs,
-                                              &report->criteria,
-                                              report->first_row + from,
-                                              report->first_row + to,
-                                              tolerance,
-                                              JUDGE_RUNS,
-                                              {&matrix_row_variant(matrix, from)->objectives,
-                                               &matrix_row_variant(matrix, to)->objectives},
-                                              judges_paired_median(report->is_gate, tolerance)});
+    struct change_verdict verdict = judge_change(&(struct change_request){
+        report->runs,
+        &report->criteria,
+        report->first_row + from,
+        report->first_row + to,
+        tolerance,
+        JUDGE_RUNS,
+        {&matrix_row_variant(matrix, from)->objectives,
+         &matrix_row_variant(matrix, to)->objectives},
+        .with_paired_median = judges_paired_median(report->is_gate, tolerance)});
     change->rating = change_trades_data(&verdict) ? RATING_MIXED : verdict.rating;
     change->weaker_acks = verdict.harms.acks.rating == RATING_WORSE;
     change->fails_checks = verdict.harms.rows[ROW_MISSED].rating == RATING_WORSE;

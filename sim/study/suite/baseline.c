@@ -90,6 +90,8 @@ static void describe_change_from_baseline(struct suite_case *one)
                         : harms->verdict != RATING_SAME
                             ? harm_change_text(harms, harms_headline_row(harms), before)
                             : compare_text(change->deciding);
+    if (is_open && change_has_risk(change))
+        words = describe_untested_settings(&change->unexercised);
     bool gone = harms->gone && check->verdict == VERDICT_PASS;
     one->change_words =
         copy_text(JOIN("; ", words, IF(gone, "a symptom that the scenario checks for is gone")));
@@ -170,6 +172,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
     }
     describe_change_from_baseline(one);
     one->veto = copy_unless_empty(baseline_veto_text(check));
+    one->unguarded = copy_unless_empty(baseline_unguarded_text(check));
     one->upgrade = copy_unless_empty(text_of(&check->upgrade));
     if (baseline_has_gain_to_keep(check))
         one->save_command = copy_text(save_command(suite, one));

@@ -315,6 +315,7 @@ const char *suite_case_body(const struct suite *suite, const struct suite_case *
     doc.columns = COLUMNS_USUAL; /* as wide as the failures, which workers have laid out */
     write_other_replays(suite, one, &doc);
     DOC_SAY(&doc, one->veto, .indent = 4);
+    DOC_SAY(&doc, one->unguarded, .indent = 4);
     DOC_SAY(&doc, one->upgrade, .indent = 4);
     for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
         doc_print(&doc, "    %.*s\n", (int)strcspn(line, "\n"), line);

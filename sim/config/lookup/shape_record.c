@@ -1,0 +1,247 @@
+/* A record is a JSON object of tables. Each row is a string of hexadecimal numbers. */
+#include "sim/config/lookup/shape_record.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/base/json.h"
+#include "sim/base/object.h"
+#include "sim/base/quantity.h"
+
+/* A dangerous setting's row has these numbers, and then its values. */
+enum { GUARD_ID, GUARD_LEVEL, GUARD_NUMBER, GUARD_COUNT, GUARD_VALUES };
+enum { FILES_DIGEST, FILES_READER, FILES_FOREIGN, FILES_LOSE_DISKS };
+
+struct row {
+    uint64_t at[GUARD_VALUES + DANGER_VALUES_MAX];
+};
+
+/* Identifies a guard by its rule. A new name, alias or limit makes it a new guard. */
+static uint64_t guard_id(const struct danger *danger)
+{
+    return name_hash(str("%s|%s|%d|%s|%s|%s|%" PRIu64 "|%" PRIu64 "|%d%d%d%d", danger->name,
+                         JOIN("", danger->alias), (int)danger->when, JOIN("", danger->if_unset),
+                         JOIN("", danger->also_default), JOIN("", danger->less_than), danger->limit,
+                         danger->by_default, danger->is_derived, danger->counts_servers,
+                         danger->of_pods, danger->of_topics));
+}
+
+/* ---- writing ---- */
+
+static cJSON *row_to_json(struct row row)
+{
+    struct strs numbers = {0};
+    size_t count = countof(row.at);
+    while (count > 1 && !row.at[count - 1])
+        count--;
+    for (size_t i = 0; i < count; i++)
+        strs_add(&numbers, str("%" PRIx64, row.at[i]));
+    return tree_of_text(strs_join(numbers, " "));
+}
+
+#define ADD_ROW(table, ...) ADD_ITEM(table, row_to_json((struct row){{__VA_ARGS__}}))
+
+static void write_dangers(cJSON *table, const struct cluster_shape *shape)
+{
+    for (uint32_t i = 0; i < shape->danger_count; i++) {
+        const struct danger_state *state = &shape->dangers[i];
+        struct row row = {{guard_id(state->danger), state->level, state->number, state->count}};
+        for (size_t k = 0; k < DANGER_VALUES_MAX; k++)
+            row.at[GUARD_VALUES + k] = state->values[k];
+        ADD_ITEM(table, row_to_json(row));
+    }
+}
+
+static void write_sizes(cJSON *table, const struct cluster_shape *shape)
+{
+    for (const struct shape_count *size = shape->facts; size < shape->facts + SHAPE_PARTS; size++)
+        ADD_ROW(table, size->state, size->value, size->is_overridden, size->simulated,
+                size->is_contradiction, size->is_join_list,
+                size->state == SHAPE_UNREADABLE ? size->hash : 0);
+}
+
+static void write_tallies(cJSON *table, const struct cluster_shape *shape)
+{
+    for (uint32_t i = 0; i < shape->tally_count; i++) {
+        const struct key_tally *one = &shape->tallies[i];
+        if (shape_key_may_set_size(shape, one->key))
+            ADD_ROW(table, one->key, one->value, one->section, one->number, one->depth, one->count);
+    }
+}
+
+cJSON *shape_to_record(const struct cluster_shape *shape)
+{
+    const struct row files = {
+        {shape->digest, shape->reader, shape->is_foreign, shape->lose_disks[SHAPE_VOTERS].value}};
+    cJSON *record = OBJECT(KEY("files", row_to_json(files)));
+    write_dangers(cJSON_AddArrayToObject(record, "dangers"), shape);
+    write_sizes(cJSON_AddArrayToObject(record, "sizes"), shape);
+    write_tallies(cJSON_AddArrayToObject(record, "tallies"), shape);
+    cJSON *table = cJSON_AddArrayToObject(record, "unapplied");
+    for (uint32_t i = 0; i < shape->unapplied_count; i++)
+        ADD_ROW(table, name_hash(shape->unapplied[i].key), shape->unapplied[i].cause,
+                shape->unapplied[i].hash);
+    table = cJSON_AddArrayToObject(record, "topic_kinds");
+    for (uint32_t i = 0; i < shape->topic_count; i++)
+        ADD_ROW(table, shape->topics[i].replicas.state, shape->topics[i].replicas.value);
+    table = cJSON_AddArrayToObject(record, "topics");
+    for (uint32_t i = 0; i < shape->topic_name_count; i++)
+        ADD_ROW(table, shape->topic_names[i].hash, shape->topic_names[i].kind);
+    return record;
+}
+
+/* ---- reading ---- */
+
+/* Numbers that the row lacks are 0. */
+static struct row read_row(const cJSON *value)
+{
+    struct row row = {0};
+    char *text = cJSON_GetStringValue(value);
+    for (size_t i = 0; text && i < countof(row.at); i++)
+        row.at[i] = strtoull(text, &text, 16);
+    return row;
+}
+
+static const cJSON *first_row(const cJSON *record, const char *table)
+{
+    return cJSON_GetArrayItem(json_member(record, table), 0);
+}
+
+static const cJSON *find_guard(const cJSON *record, const struct danger *danger)
+{
+    const uint64_t id = guard_id(danger);
+    const cJSON *one = first_row(record, "dangers");
+    while (one && read_row(one).at[GUARD_ID] != id)
+        one = one->next;
+    return one;
+}
+
+static void read_dangers(struct cluster_shape *shape, const cJSON *record)
+{
+    for (uint32_t i = 0; i < shape->danger_count; i++) {
+        struct danger_state *state = &shape->dangers[i];
+        const cJSON *saved = find_guard(record, state->danger);
+        if (!saved)
+            continue;
+        const struct row row = read_row(saved);
+        uint64_t most = state->danger->when == DANGER_CHANGED ? DANGER_VALUES_MAX : UINT32_MAX;
+        state->level = row.at[GUARD_LEVEL];
+        state->number = row.at[GUARD_NUMBER];
+        state->count = (uint32_t)min_u64(row.at[GUARD_COUNT], most);
+        for (size_t k = 0; k < DANGER_VALUES_MAX; k++)
+            state->values[k] = (uint32_t)row.at[GUARD_VALUES + k];
+    }
+}
+
+static void read_sizes(struct cluster_shape *shape, const cJSON *record)
+{
+    const cJSON *one = first_row(record, "sizes");
+    for (size_t part = 0; one && part < SHAPE_PARTS; part++, one = one->next) {
+        const struct row row = read_row(one);
+        shape->facts[part] = (struct shape_count){.state = (enum shape_state)row.at[0],
+                                                  .value = (uint32_t)row.at[1],
+                                                  .is_overridden = row.at[2],
+                                                  .simulated = (uint32_t)row.at[3],
+                                                  .is_contradiction = row.at[4],
+                                                  .is_join_list = row.at[5],
+                                                  .hash = row.at[6]};
+    }
+    shape->tally_count = 0;
+    for (one = first_row(record, "tallies"); one && shape->tally_count < TALLIES_MAX;
+         one = one->next) {
+        const struct row row = read_row(one);
+        shape->tallies[shape->tally_count++] =
+            (struct key_tally){(uint32_t)row.at[0], (uint32_t)row.at[1], (uint32_t)row.at[2],
+                               (uint16_t)row.at[3], (uint16_t)row.at[4], (uint16_t)row.at[5]};
+    }
+}
+
+/* Only the current files can tell the name of a recorded setting. */
+static const char *name_unapplied(const struct cluster_shape *now, uint64_t hash)
+{
+    for (uint32_t i = 0; i < now->unapplied_count; i++)
+        if (name_hash(now->unapplied[i].key) == hash)
+            return now->unapplied[i].key;
+    return NULL;
+}
+
+static void read_unapplied(struct cluster_shape *shape, const cJSON *record,
+                           const struct cluster_shape *now)
+{
+    static const char *const gone[] = {[CAUSE_OVERRIDDEN] = "a removed setting",
+                                       [CAUSE_UNREAD] = "a removed file or patch",
+                                       [CAUSE_MASKED] = "a removed value"};
+    bool has_gone[countof(gone)] = {0};
+    shape->unapplied_count = 0;
+    for (const cJSON *one = first_row(record, "unapplied");
+         one && shape->unapplied_count < UNAPPLIED_MAX; one = one->next) {
+        const struct row row = read_row(one);
+        const char *name = name_unapplied(now, row.at[0]);
+        if (row.at[1] >= countof(gone) || (!name && has_gone[row.at[1]]))
+            continue;
+        has_gone[row.at[1]] |= !name;
+        struct unapplied_setting *setting = &shape->unapplied[shape->unapplied_count++];
+        *setting =
+            (struct unapplied_setting){.cause = (enum unapplied_cause)row.at[1], .hash = row.at[2]};
+        snprintf(setting->key, sizeof setting->key, "%s", name ? name : gone[row.at[1]]);
+    }
+}
+
+static void read_topics(struct cluster_shape *shape, const cJSON *record)
+{
+    shape->topic_count = shape->topic_name_count = 0;
+    for (const cJSON *one = first_row(record, "topic_kinds");
+         one && shape->topic_count < SHAPE_TOPICS_MAX; one = one->next) {
+        const struct row row = read_row(one);
+        shape->topics[shape->topic_count++] = (struct shape_topic){
+            .replicas = {.state = (enum shape_state)row.at[0], .value = (uint32_t)row.at[1]}};
+    }
+    for (const cJSON *one = first_row(record, "topics");
+         one && shape->topic_name_count < TOPIC_NAMES_MAX; one = one->next) {
+        const struct row row = read_row(one);
+        if (row.at[1] < shape->topic_count)
+            shape->topic_names[shape->topic_name_count++] =
+                (struct topic_name){(uint32_t)row.at[0], (uint32_t)row.at[1]};
+    }
+}
+
+static struct cluster_shape *copy_as_recorded(const struct cluster_shape *now)
+{
+    struct cluster_shape *shape = allocate(1, sizeof *shape);
+    *shape = *now;
+    shape->is_from_record = true;
+    return shape;
+}
+
+struct cluster_shape *shape_from_record(const cJSON *record, bool is_of_this_version,
+                                        const struct cluster_shape *now)
+{
+    struct cluster_shape *shape = copy_as_recorded(now);
+    const struct row files = read_row(json_member(record, "files"));
+    shape->digest = files.at[FILES_DIGEST];
+    shape->lose_disks[SHAPE_VOTERS].value = files.at[FILES_LOSE_DISKS] != 0;
+    read_dangers(shape, record);
+    /* Within one version, only another preset has other keys. */
+    if (is_of_this_version || files.at[FILES_READER] == now->reader) {
+        shape->is_foreign = files.at[FILES_FOREIGN];
+        read_sizes(shape, record);
+        read_unapplied(shape, record, now);
+        read_topics(shape, record);
+    }
+    return shape;
+}
+
+struct cluster_shape *shape_without_new_dangers(const cJSON *record,
+                                                const struct cluster_shape *now)
+{
+    struct cluster_shape *shape = copy_as_recorded(now);
+    shape->digest = ~now->digest;
+    for (uint32_t i = 0; i < shape->danger_count; i++) {
+        const struct danger *danger = shape->dangers[i].danger;
+        /* No value of a DANGER_CHANGED setting is dangerous by itself. */
+        if (danger->when != DANGER_CHANGED && !find_guard(record, danger))
+            shape->dangers[i] = (struct danger_state){.danger = danger};
+    }
+    return shape;
+}

@@ -1,0 +1,21 @@
+/* Stores as much of a cluster's shape as is needed to find risky changes later. A record has only
+ * numbers and hashes, because the text of a setting may be a secret. */
+#ifndef SIM_CONFIG_LOOKUP_SHAPE_RECORD_H
+#define SIM_CONFIG_LOOKUP_SHAPE_RECORD_H
+
+#include "sim/config/lookup/shape.h"
+
+struct cJSON;
+
+/* The caller owns the result. */
+struct cJSON *shape_to_record(const struct cluster_shape *shape);
+/* Returns the recorded shape, for a comparison with `now`. Whatever the recording version of
+ * raftsim did not look for is copied from `now`, and so does not differ. The caller frees it. */
+struct cluster_shape *shape_from_record(const struct cJSON *record, bool is_of_this_version,
+                                        const struct cluster_shape *now);
+/* Returns `now` without the dangerous values that the record has no guard for. A NULL record has no
+ * guards. The caller frees the result. */
+struct cluster_shape *shape_without_new_dangers(const struct cJSON *record,
+                                                const struct cluster_shape *now);
+
+#endif
