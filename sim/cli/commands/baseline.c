@@ -235,6 +235,9 @@ static int save(struct job *job, struct baseline_output *output)
     struct error ignored;
     bool replaces = baseline_open(&old, path, &ignored);
     job->replacement.edits = baseline_edits(&job->scenario, &job->given->settings.settings);
+    const struct strs risks = baseline_risks_to_accept(&job->scenario);
+    for (size_t i = 0; i < risks.count; i++)
+        strs_add(&job->replacement.edits, risks.items[i]);
     job->replacement.old = baseline_summarise(path);
     struct runs *runs = runs_new_of(&job->scenario, seeds.first, seeds.last);
     if (job->given->metric)

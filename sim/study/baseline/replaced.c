@@ -8,7 +8,6 @@
 
 #include "sim/base/object.h"
 #include "sim/base/statistics.h"
-#include "sim/config/lookup/shape.h"
 #include "sim/study/baseline/baseline.h"
 
 static const struct {
@@ -201,11 +200,11 @@ struct strs baseline_edits_for_review(const struct scenario *old, const struct s
     struct strs edits = baseline_edits_between(old, now, &(struct settings){0});
     strs_add(&edits, IF(old->strict != now->strict, STRICT_KEY ": %s",
                         now->strict ? "false → true" : "true → false"));
-    struct text risks = {0};
-    if (old->deployed_shape && now->deployed_shape)
-        shape_add_differences(old->deployed_shape, now->deployed_shape, SHAPE_RISKS_ONLY, &risks);
-    const char *list = str_take(&risks);
-    strs_add(&edits, IF(*list, "not simulated: %s", list));
+    const struct strs risks = list_risks(find_risks(
+        (const struct scenario *const[]){old, now},
+        (const struct cluster_shape *const[]){old->deployed_shape, now->deployed_shape}));
+    for (size_t i = 0; i < risks.count; i++)
+        strs_add(&edits, risks.items[i]);
     return edits;
 }
 

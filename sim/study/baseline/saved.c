@@ -237,6 +237,20 @@ struct strs baseline_edits(const struct scenario *now, const struct settings *ty
     return edits;
 }
 
+struct strs baseline_risks_to_accept(const struct scenario *now)
+{
+    struct baseline baseline = {0};
+    struct scenario saved = {0};
+    struct strs lines = {0};
+    const char *path = baseline_path(now->file);
+    if (baseline_read_stored_scenario(&saved, path, now) &&
+        baseline_open(&baseline, path, &(struct error){0}))
+        lines = list_risks(baseline_risks(&baseline, &saved, now));
+    scenario_close(&saved);
+    baseline_close(&baseline);
+    return lines;
+}
+
 const char *baseline_outdated_text(const struct baseline_check *check)
 {
     const struct strs all =

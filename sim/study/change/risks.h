@@ -3,6 +3,7 @@
 #ifndef SIM_STUDY_CHANGE_RISKS_H
 #define SIM_STUDY_CHANGE_RISKS_H
 
+#include "sim/base/str.h"
 #include "sim/config/lookup/shape.h"
 #include "sim/scenario/scenario.h"
 
@@ -25,6 +26,8 @@ struct cJSON *guards_to_record(const struct scenario *scenario);
 struct risks find_risks_since_baseline(const struct scenario *saved, const struct cJSON *record,
                                        bool is_of_this_version, const struct scenario *now);
 
+/* Returns a line for each kind of risk, for a list of edits. */
+struct strs list_risks(struct risks risks);
 /* Returns a sentence for risks.redundancy, which begins in lower case. */
 const char *lost_redundancy_text(const char *clause);
 
