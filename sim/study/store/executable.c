@@ -25,18 +25,11 @@ static const char *own_hash(void)
     return hash;
 }
 
-static bool has_row(struct store *store, const char *query)
-{
-    sqlite3_stmt *row = store_prepare(store, "%s", query);
-    bool found = store_step(store, row);
-    sqlite3_finalize(row);
-    return found;
-}
-
 /* Returns a query for the hashes of the executables that made the runs in this schema. */
 static const char *hashes_query(struct store *store, const char *schema)
 {
-    return has_row(store, str("SELECT 1 FROM %s.sqlite_schema WHERE name = 'executable'", schema))
+    return store_has_row(store,
+                         str("SELECT 1 FROM %s.sqlite_schema WHERE name = 'executable'", schema))
                ? str("SELECT hash FROM %s.executable", schema)
                : str("SELECT '' AS hash WHERE EXISTS (SELECT 1 FROM %s.run)", schema);
 }
@@ -64,7 +57,7 @@ bool store_copy_executables(struct store *store)
 
 bool store_is_of_this_executable(struct store *store)
 {
-    return !has_row(store, str("SELECT 1 FROM (%s) WHERE hash = '' OR hash <> '%s'",
-                               hashes_query(store, "main"), own_hash())) &&
+    return !store_has_row(store, str("SELECT 1 FROM (%s) WHERE hash = '' OR hash <> '%s'",
+                                     hashes_query(store, "main"), own_hash())) &&
            !store->failed;
 }

@@ -140,7 +140,8 @@ static bool differ(struct store *store, uint64_t *seed)
 static bool copy(struct store *store)
 {
     static const char *const tables[] = {"episode", "asked", "run"};
-    const char *where = "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed)";
+    const char *where = "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed) "
+                        "AND EXISTS (SELECT 1 FROM part.run r WHERE r.seed = p.seed)";
     bool ok = store_exec(store, "BEGIN") && store_copy_executables(store) &&
               copy_partition_blocks(store, where);
     for (size_t i = 0; i < countof(tables) && ok; i++)

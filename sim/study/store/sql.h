@@ -1,5 +1,6 @@
 /* Runs SQL on an open store. A call that fails returns false or NULL, and store_error returns the
- * first failure. */
+ * first failure. After a failure, no statement runs: SQLite may have rolled the transaction back,
+ * as it can on a full disk, and would commit each later write on its own. */
 #ifndef SIM_STUDY_STORE_SQL_H
 #define SIM_STUDY_STORE_SQL_H
 
