@@ -150,7 +150,8 @@ static void list_settings_to_search(struct deployment *deployment)
         if (preset_has_row(shape_keys[i].systems, lookup->preset, INHERITS_SETTINGS))
             deployment->shape_keys[lookup->shape_key_count++] = &shape_keys[i];
     for (size_t i = 0; i < countof(dangers); i++)
-        if (preset_has_row(dangers[i].systems, lookup->preset, INHERITS_SETTINGS)) {
+        if (preset_has_row(dangers[i].systems, lookup->preset, INHERITS_SETTINGS) ||
+            (lookup->program && strcmp(dangers[i].systems, ANY_PROGRAM) == 0)) {
             must(lookup->danger_count < DANGERS_MAX);
             lookup->dangers[lookup->danger_count++] = &dangers[i];
         }

@@ -8,6 +8,7 @@
 
 #include "raft/defaults.h"
 #include "sim/base/paths.h"
+#include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/names.h"
 #include "sim/scenario/connections.h"
 #include "sim/scenario/deployed.h"
@@ -207,7 +208,8 @@ static bool has_row(const char *preset, const char *quoted)
         found |= is_same_setting(quoted, system_setting_name(preset, i));
     for (const struct danger *row = dangers; row < dangers + countof(dangers); row++)
         found |= preset_has_row(row->systems, preset, INHERITS_SETTINGS) &&
-                 (is_same_setting(quoted, row->name) || is_same_setting(quoted, row->alias));
+                 (is_same_setting(quoted, row->name) ||
+                  danger_matches(row, &(struct occurrence){.word = quoted}));
     for (size_t i = 0; preset_is_of("kraft", preset) && i < countof(broker_settings); i++)
         found |= is_same_setting(quoted, broker_settings[i]);
     return found;
@@ -287,4 +289,32 @@ TEST(a_quoted_setting_without_a_row_is_found)
     struct audit audit = {.preset = "tikv"};
     audit_text(&audit, "prevote = true, new-timer = 3 s, and sync_mode in log.rs.", false);
     ck_assert_str_eq(strs_join(audit.missing, " "), "tikv:new-timer tikv:sync_mode");
+}
+
+static bool has_row_for_lease(const char *preset)
+{
+    bool found = false;
+    for (size_t i = 0; i < system_setting_count(); i++)
+        found |= has_word(system_setting_name(preset, i), "lease");
+    for (const struct danger *row = dangers; row < dangers + countof(dangers); row++)
+        found |=
+            preset_has_row(row->systems, preset, INHERITS_SETTINGS) && has_word(row->name, "lease");
+    return found;
+}
+
+TEST(every_lease_that_a_preset_leaves_out_has_a_row)
+{
+    struct strs unguarded = {0};
+    size_t leases = 0;
+    for (size_t i = 0; i < preset_count(); i++) {
+        const struct preset *preset = preset_at(i);
+        const struct preset_gap *gap = preset_gap_of(preset->name);
+        if (!strstr(JOIN(" ", preset->approximation, gap ? gap->sentence : NULL), " lease"))
+            continue;
+        leases++;
+        if (!has_row_for_lease(preset->name))
+            strs_add(&unguarded, preset->name);
+    }
+    ck_assert_uint_gt(leases, 0);
+    ck_assert_str_eq(strs_join(unguarded, " "), "");
 }

@@ -2,6 +2,7 @@
  * compiler cannot check. */
 #include <string.h>
 
+#include "sim/config/lookup/shape.h"
 #include "sim/logs/log.h"
 #include "sim/scenario/connections.h"
 #include "sim/scenario/system_rows.h"
@@ -75,7 +76,8 @@ TEST(every_row_is_for_systems_that_have_a_preset)
     ck_assert(are_known_systems("etcd nomad-1.8") && !are_known_systems("etcd nomads") &&
               !are_known_systems("etc"));
     for (size_t i = 0; i < countof(rows); i++)
-        ck_assert_msg(!rows[i].systems || are_known_systems(rows[i].systems),
+        ck_assert_msg(!rows[i].systems || strcmp(rows[i].systems, ANY_PROGRAM) == 0 ||
+                          are_known_systems(rows[i].systems),
                       "%s:%d: unknown system in \"%s\"", rows[i].file, rows[i].line,
                       rows[i].systems);
     for (size_t i = 0; i < connection_style_count(); i++) {

@@ -40,6 +40,9 @@ enum file_relevance {
 enum file_relevance rate_file_relevance(const struct outline_walk *walk);
 bool is_other_chart(const struct outline_walk *walk, const struct entry *values);
 bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_kind kind);
+/* Returns false if the number of servers does not give the number of voters, as in a system with
+ * many Raft groups. */
+bool can_count_voters(const struct outline_walk *walk);
 /* Fails if the files configure servers that do not use Raft. */
 bool check_servers_use_raft(const struct outline_walk *walk, bool has_defaults_mark,
                             struct error *error);

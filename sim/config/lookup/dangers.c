@@ -5,6 +5,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
+#include "sim/config/lookup/rabbitmq.h"
 
 #define OFF_WORDS "false 0 no off"
 
@@ -13,9 +14,13 @@ bool danger_matches(const struct danger *danger, struct occurrence *occurrence)
     if (danger->is_derived)
         return false;
     size_t size = strlen(occurrence->word);
-    return ends_in_name(occurrence->word, size, danger->name, &occurrence->prefix) ||
-           (danger->alias &&
-            ends_in_name(occurrence->word, size, danger->alias, &occurrence->prefix));
+    bool matches = ends_in_name(occurrence->word, size, danger->name, &occurrence->prefix);
+    for (const char *at = danger->alias; !matches && at && *at; at += strspn(at, " ")) {
+        const char *alias = str("%.*s", (int)strcspn(at, " "), at);
+        matches = ends_in_name(occurrence->word, size, alias, &occurrence->prefix);
+        at += strlen(alias);
+    }
+    return matches;
 }
 
 /* A variable counts as on, because it may be. */
@@ -45,9 +50,15 @@ static void count_protection(struct danger_state *state, const struct outline_wa
                              const struct occurrence *occurrence)
 {
     const struct config_scope *scope = &walk->scopes.items[occurrence->scope];
+    const struct config_scope *object =
+        scopes_find_enclosing(&walk->scopes, occurrence->scope, SCOPE_OBJECT);
     uint32_t pod = is_one_of("affinity", scope->name) ? scope->parent : occurrence->scope;
-    if (!is_protection_active(occurrence))
+    bool of_operator = object && is_rabbitmq_cluster(object->entry);
+    if (!is_protection_active(occurrence) ||
+        (of_operator && rabbitmq_operator_supplies(occurrence)))
         return;
+    if (of_operator) /* Its spec and its override describe the same pod. */
+        pod = (uint32_t)(object - walk->scopes.items);
     state->count += !state->danger->of_pods || !state->count || pod != state->last_pod;
     state->last_pod = pod;
 }
@@ -56,6 +67,13 @@ static void count_protection(struct danger_state *state, const struct outline_wa
 static uint64_t number_in(const char *value)
 {
     return !value || value[strspn(value, "0123456789")] ? 0 : strtoull(value, NULL, 10);
+}
+
+/* Returns 0 unless the value is a duration with a unit. */
+static uint64_t milliseconds_in(const char *value)
+{
+    uint64_t ns;
+    return value && duration_parse(value, &ns) ? ns / NS_PER_MS : 0;
 }
 
 static uint64_t last_safe_value(const struct danger *danger, const struct outline_walk *walk,
@@ -117,7 +135,8 @@ bool danger_add_occurrence(struct danger_state *state, const struct outline_walk
 {
     const struct danger *danger = state->danger;
     const char *value = occurrence->value;
-    uint64_t number = number_in(value), limit = last_safe_value(danger, walk, servers), level = 0;
+    uint64_t number = danger->is_duration ? milliseconds_in(value) : number_in(value);
+    uint64_t limit = last_safe_value(danger, walk, servers), level = 0;
     switch (danger->when) {
     case DANGER_FIXED:
         return add_fixed_value(state, value);

@@ -504,8 +504,8 @@ static bool is_identity_or_topic_size(const struct config_scopes *scopes,
            (is_one_of("name", key->word) && is_one_of("metadata", scope->name));
 }
 
-static bool is_source_of_cluster_size(const struct cluster_shape *shape,
-                                      const struct occurrence *occurrence)
+static bool is_source_of_shape(const struct cluster_shape *shape,
+                               const struct occurrence *occurrence)
 {
     /* A list of members, "n1=http://...", looks like an assignment. */
     bool is_member = occurrence->form != FORM_KEY && occurrence->form != FORM_FLAG &&
@@ -515,7 +515,9 @@ static bool is_source_of_cluster_size(const struct cluster_shape *shape,
             shape->facts[part].line == occurrence->line &&
             (strcmp(shape->facts[part].key, occurrence->word) == 0 || is_member))
             return true;
-    return false;
+    const struct shape_count *disks = &shape->lose_disks[SHAPE_VOTERS];
+    return disks->value && disks->line == occurrence->line &&
+           strcmp(disks->key, occurrence->word) == 0;
 }
 
 /* Returns a hash of the key's value, or 0 if the value consists of keys that are hashed too. */
@@ -598,7 +600,7 @@ static void record_unsimulated_settings(const struct resolver *resolver)
     struct map seen = {0};
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *occurrence = &walk->occurrences[i];
-        if (is_source_of_cluster_size(&lookup->shape, occurrence) ||
+        if (is_source_of_shape(&lookup->shape, occurrence) ||
             record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX)
             continue;
         tally_key(resolver, occurrence);

@@ -9,6 +9,7 @@
 #include "sim/base/str.h"
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/dangers.h"
+#include "sim/config/lookup/rabbitmq.h"
 #include "sim/config/lookup/words.h"
 
 #define HOST_LABEL "kubernetes.io/hostname"
@@ -351,6 +352,13 @@ static void record_volume(struct cluster_shape *shape, const char *source,
 static bool read_disks(const struct outline_walk *walk, const struct server_group *group,
                        struct map *users, struct cluster_shape *shape)
 {
+    if (is_rabbitmq_cluster(group->object)) {
+        const struct entry *ephemeral = rabbitmq_ephemeral_storage(group->object);
+        raise_facts(shape->lose_disks, group->roles, ephemeral, 1);
+        if (!ephemeral)
+            record_volume(shape, rabbitmq_data_volume(group->object), group->object);
+        return false;
+    }
     if (!group->container) {
         if (is_one_of("KafkaNodePool", entry_text(group->object, "kind")))
             record_volume(shape, "data", group->object);
@@ -388,16 +396,20 @@ static bool read_disks(const struct outline_walk *walk, const struct server_grou
 
 /* ---- hosts ---- */
 
-/* Returns the key that pins the group's pods to named hosts, or NULL. Sets `host` to the first one,
- * and `count` to their number. */
-static const struct entry *find_pin(const struct server_group *group, const char **host,
-                                    uint32_t *count)
+/* Returns the section that has the keys of the group's pods, such as their affinity. */
+static const struct entry *pod_spec(const struct server_group *group)
 {
-    *count = 1;
     const struct entry *pod = group->container
                                   ? entry_member(pod_template(group), "spec")
                                   : entry_member(entry_member(group->section, "template"), "pod");
-    pod = pod ? pod : group->section;
+    return pod ? pod : group->section;
+}
+
+/* Returns the key that pins the pods to named hosts, or NULL. Sets `host` to the first one, and
+ * `count` to their number. `pod` may be NULL. */
+static const struct entry *find_pin(const struct entry *pod, const char **host, uint32_t *count)
+{
+    *count = 1;
     const struct entry *name = entry_member(pod, "nodeName");
     const struct entry *selector = entry_member(pod, "nodeSelector");
     const struct entry *affinity = entry_member(entry_member(pod, "affinity"), "nodeAffinity");
@@ -475,19 +487,29 @@ static bool has_strimzi_label(const struct entry *object, const struct entry *la
            is_one_of("kafka", value);
 }
 
+static const struct entry *pod_labels(const struct server_group *group)
+{
+    return entry_member(entry_member(pod_template(group), "metadata"), "labels");
+}
+
+/* Returns the value of a label of the group's pods, or NULL. */
+static const char *pod_label(const struct server_group *group, const char *key)
+{
+    return is_rabbitmq_cluster(group->object) ? rabbitmq_pod_label(group->object, key)
+                                              : entry_text(pod_labels(group), key);
+}
+
 static bool selects(const struct entry *selector, const struct server_group *group)
 {
-    const struct entry *labels =
-        entry_member(entry_member(pod_template(group), "metadata"), "labels");
     bool is_strimzi =
         !group->has_pools && is_one_of("Kafka KafkaNodePool", entry_text(group->object, "kind"));
     for (const struct entry *label = first_in(selector, "matchLabels"); label; label = label->next)
-        if (!is_one_of(word_of(label), entry_text(labels, label->key)) &&
+        if (!is_one_of(word_of(label), pod_label(group, label->key)) &&
             !(is_strimzi && has_strimzi_label(group->object, label)))
             return false;
     for (const struct entry *rule = first_in(selector, "matchExpressions"); rule;
          rule = rule->next) {
-        const char *label = entry_text(labels, entry_text(rule, "key"));
+        const char *label = pod_label(group, entry_text(rule, "key"));
         const struct entry *value = first_in(rule, "values");
         bool found = label && !value;
         for (; value; value = value->next)
@@ -495,7 +517,7 @@ static bool selects(const struct entry *selector, const struct server_group *gro
         if (found != is_one_of("In Exists", entry_text(rule, "operator")))
             return false;
     }
-    return selector && (labels || is_strimzi);
+    return selector && (pod_labels(group) || is_strimzi || is_rabbitmq_cluster(group->object));
 }
 
 static void read_budget_object(const struct entry *object, const struct server_count *servers,
@@ -507,7 +529,8 @@ static void read_budget_object(const struct entry *object, const struct server_c
         const struct server_group *group = &servers->groups[i];
         if (!selects(entry_member(budget, "selector"), group))
             continue;
-        if (group->container) /* An operator creates a budget of its own. */
+        /* Other operators create a budget of their own. */
+        if (group->container || is_rabbitmq_cluster(group->object))
             record_protection(shape, "PodDisruptionBudget", true);
         pods += group->size;
         for (unsigned role = 0; role < SHAPE_ROLES; role++)
@@ -526,13 +549,16 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
         is_mounted |= read_disks(walk, group, &disk_users, shape);
-        for (uint32_t pod = 0; pod < min_u64(group->size, SMALLEST_REDUNDANT_SIZE); pod++)
+        /* If the pods give the number of voters, the loss of one is simulated instead. */
+        uint64_t pods = can_count_voters(walk) ? 0 : min_u64(group->size, SMALLEST_REDUNDANT_SIZE);
+        for (uint64_t pod = 0; pod < pods; pod++)
             record_protection(shape, "redundancy", true);
-        if (clears_anti_affinity(group->section))
+        if (clears_anti_affinity(group->section) || rabbitmq_disables_spread(group->object))
             record_protection(shape, "podAntiAffinity", false);
         const char *host;
         uint32_t hosts;
-        const struct entry *source = find_pin(group, &host, &hosts);
+        const struct entry *source = find_pin(rabbitmq_pod_override(group->object), &host, &hosts);
+        source = source ? source : find_pin(pod_spec(group), &host, &hosts);
         for (unsigned role = SERVER_VOTES; source && role <= SERVER_IS_BROKER; role++)
             if (group->roles & role && hosts == 1)
                 raise_facts(shape->together, role, source,

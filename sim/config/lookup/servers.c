@@ -9,6 +9,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/rabbitmq.h"
 #include "sim/config/lookup/words.h"
 
 #define HELM_KEYS "spec values valuesObject valuesContent helm source sources"
@@ -165,16 +166,28 @@ static unsigned roles_of_section(const struct shape_key *key, const struct entry
                   : key->roles;
 }
 
+/* Returns the key by which an operator's resource, which may be NULL, replaces its own number of
+ * replicas; or NULL. */
+static const struct entry *overriding_replicas(const struct entry *object)
+{
+    const struct entry *replicas = entry_member(rabbitmq_override(object), "replicas");
+    return *word_of(replicas) && !is_one_of("null ~", word_of(replicas)) ? replicas : NULL;
+}
+
 /* Adds a group if the section is one in which a chart or an operator describes servers. */
 static void add_group_of_section(const struct outline_walk *walk, const struct entry *section,
                                  const struct entry *object, const char *path,
                                  struct server_count *servers)
 {
+    /* The resource itself and its section "rabbitmq" have the same path as its spec. */
+    if (is_rabbitmq_cluster(object) && section != entry_member(object, "spec"))
+        return;
     for (size_t k = 0; k < walk->shape_key_count; k++) {
         const struct shape_key *key = walk->shape_keys[k];
         if (key->kind != CLUE_REPLICAS || !is_one_of(key->paths, path))
             continue;
-        const char *replicas = entry_text(section, key->name);
+        const struct entry *override = overriding_replicas(object);
+        const char *replicas = override ? word_of(override) : entry_text(section, key->name);
         struct server_group group = {
             .section = section, .object = object, .roles = roles_of_section(key, section)};
         group.size =
@@ -249,6 +262,16 @@ static void count_servers_of_chart_mode(const struct outline_walk *walk,
     }
 }
 
+static struct shape_count count_replicas(const struct outline_walk *walk,
+                                         const struct shape_key *key,
+                                         const struct occurrence *replicas)
+{
+    struct shape_count count = parse_setting_as_count(walk, replicas);
+    if (key->note && count.value > 3)
+        snprintf(count.why, sizeof count.why, "%s", key->note);
+    return count;
+}
+
 /* Adds the servers that a Helm chart or an operator starts for a key such as "replicaCount: 3".
  * `is_repeated` says that the same key appeared earlier in the file. */
 static void add_servers_from_replica_count(const struct outline_walk *walk, const struct clue *clue,
@@ -257,14 +280,17 @@ static void add_servers_from_replica_count(const struct outline_walk *walk, cons
     const struct shape_key *key = clue->key;
     const struct entry *section = walk->scopes.items[clue->occurrence.scope].entry;
     const struct entry *listed = key->roles ? entry_member(section, "roles") : NULL;
-    struct shape_count count = parse_setting_as_count(walk, &clue->occurrence);
+    const struct config_scope *object =
+        scopes_find_enclosing(&walk->scopes, clue->occurrence.scope, SCOPE_OBJECT);
+    const struct entry *override = overriding_replicas(object ? object->entry : NULL);
+    const struct occurrence replicas =
+        override ? occurrence_from_entry(override) : clue->occurrence;
+    struct shape_count count = count_replicas(walk, key, &replicas);
     if (is_repeated && !listed)
         count = mark_value_unreadable(count_with_source(&clue->occurrence, 0),
                                       "belongs to a second cluster");
     if (key->needs && !is_enabled(section))
         count = count_with_source(&clue->occurrence, 1);
-    if (key->note && count.value > 3)
-        snprintf(count.why, sizeof count.why, "%s", key->note);
     add_servers(walk, servers, count, roles_of_section(key, section));
 }
 
@@ -281,6 +307,11 @@ static void add_servers_by_default(const struct outline_walk *walk, const struct
             continue;
         struct shape_count count = {.state = SHAPE_DEFAULT, .value = key->if_omitted};
         snprintf(count.key, sizeof count.key, "%s", key->name);
+        const struct entry *override = overriding_replicas(scope->entry);
+        if (override) {
+            const struct occurrence replicas = occurrence_from_entry(override);
+            count = count_replicas(walk, key, &replicas);
+        }
         if (servers->voters.state)
             count = mark_value_unreadable(count_of_entry(kind, 0), "begins a second cluster");
         add_servers(walk, servers, count, SERVER_VOTES);
@@ -472,9 +503,7 @@ static void mark_used_objects(struct config_scopes *scopes)
     map_close(&verdicts);
 }
 
-/* Returns false if the number of servers does not give the number of voters, as in a system with
- * many Raft groups. */
-static bool can_count_voters(const struct outline_walk *walk)
+bool can_count_voters(const struct outline_walk *walk)
 {
     return system_has_key_of_kind(walk, CLUE_REPLICAS) || system_has_key_of_kind(walk, CLUE_SERVER);
 }

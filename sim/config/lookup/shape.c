@@ -394,6 +394,15 @@ static bool is_value_replaced(const struct danger_state *a, const struct danger_
     return kept < min_u64(a->count, b->count);
 }
 
+/* Returns true if the value in effect fell by more than a tenth. `voters` is 0 if unknown. */
+static bool is_lowered(const struct danger_state *a, const struct danger_state *b, uint32_t voters)
+{
+    uint64_t usual = b->danger->by_default, before = a->number ? a->number : usual;
+    if (b->danger->counts_servers && voters)
+        before = min_u64(before, voters);
+    return (b->number ? b->number : usual) < before - before / 10;
+}
+
 static bool is_more_dangerous(const struct shape_pair *pair, const struct danger_state *a,
                               const struct danger_state *b)
 {
@@ -417,8 +426,7 @@ static bool is_more_dangerous(const struct shape_pair *pair, const struct danger
     if (b->danger->when == DANGER_REMOVED)
         return (b->count < a->count && (same_size || !b->count)) ||
                (b->level > a->level && b->count <= a->count);
-    uint64_t usual = b->danger->by_default;
-    if (usual && (b->number ? b->number : usual) < (a->number ? a->number : usual) / 10 * 9)
+    if (b->danger->by_default && is_lowered(a, b, pair->b->facts[SHAPE_VOTERS].value))
         return true;
     if (b->level == a->level)
         return same_size && b->count > a->count;

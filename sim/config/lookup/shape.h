@@ -72,6 +72,10 @@ struct topic_name {
     uint32_t kind; /* its index in the shape's topics */
 };
 
+/* As the `systems` of a danger: every system that has a PROGRAM row, by which its pods are found.
+ */
+#define ANY_PROGRAM "*"
+
 /* A setting that can take a cluster down or lose its data, but is not simulated. */
 struct danger {
     const char *systems, *name;
@@ -85,12 +89,13 @@ struct danger {
         DANGER_FIXED /* the model always uses `if_unset`; see raft/defaults.def */
     } when;
     const char *why;
-    const char *alias; /* another name, or NULL */
+    const char *alias; /* other names, separated by spaces; or NULL */
     const char
         *if_unset;  /* for DANGER_CHANGED, the value that may be added safely, or NULL for any */
     uint64_t limit; /* the last safe value, for DANGER_BELOW and DANGER_ABOVE */
     uint64_t by_default;   /* if set, lowering the value by more than a tenth is dangerous too */
     const char *less_than; /* a setting whose value, if stated, replaces limit + 1 */
+    bool is_duration;      /* the value has a unit, and the limit is in ms */
     bool is_derived;       /* found by pods.c, not by a key of this name */
     bool counts_servers;   /* the limit is at most the number of brokers, or else of voters */
     bool loses_data;       /* the server then keeps nothing on disk */

@@ -672,6 +672,32 @@ static void visit_document(struct outline_walk *walk, const struct entry *docume
     visit_entry(walk, document, &context);
 }
 
+/* Records each {name, NUMBER} in a text of Erlang terms, as RabbitMQ's advanced.config has them. */
+static void find_erlang_numbers(struct outline_walk *walk, struct excerpt text,
+                                const struct context *context)
+{
+    static const char blanks[] = " \t\r\n";
+    for (size_t at = 0; at < text.size; at++) {
+        if (text.text[at] == '%') /* a comment */
+            at += strcspn(text.text + at, "\n");
+        if (at >= text.size || text.text[at] != '{')
+            continue;
+        size_t name = at + 1 + strspn(text.text + at + 1, blanks);
+        size_t name_end = name + name_size(text.text + name);
+        size_t number = name_end + strspn(text.text + name_end, ", \t\r\n");
+        size_t end = number + strspn(text.text + number, "0123456789");
+        if (name == name_end || number == end ||
+            text.text[end + strspn(text.text + end, blanks)] != '}')
+            continue;
+        const struct excerpt value = excerpt_trimmed(walk->outline, text, number, end);
+        struct occurrence occurrence = {
+            .form = FORM_PAIR,
+            .word = excerpt_trimmed(walk->outline, text, name, name_end).text,
+            .line = text.lines[name]};
+        record_and_check_wanted(walk, occurrence, &value, context);
+    }
+}
+
 /* Parses a string as a single word, a command or an embedded file, and finds the settings in it. */
 static void parse_string_for_settings(struct outline_walk *walk, struct excerpt text,
                                       const struct context *outer)
@@ -683,6 +709,8 @@ static void parse_string_for_settings(struct outline_walk *walk, struct excerpt 
         search_text_for_settings(walk, text, outer);
         return;
     }
+    if (is_one_of("advancedConfig advancedConfiguration advanced.config", context.key))
+        find_erlang_numbers(walk, text, &context);
     if (is_one_word(text.text, true) && !context.in_command) {
         visit_word(walk, &(struct entry){.kind = ENTRY_TEXT, .value = text}, "", outer);
         return;
