@@ -224,3 +224,13 @@ bool scenarios_have_same_settings(const struct scenario *first, const struct sce
         same = have_same_topic_options(&first->topics[i], &second->topics[i]);
     return same;
 }
+
+uint32_t matching_topic(const struct scenario *one, uint32_t topic, const struct scenario *other)
+{
+    uint32_t found = scenario_topic(other, one->topic_names[topic]);
+    if (found < other->layout.topic_count)
+        return found;
+    bool is_renamed = topic < other->layout.topic_count &&
+                      scenario_topic(one, other->topic_names[topic]) == one->layout.topic_count;
+    return is_renamed ? topic : NO_PARTNER;
+}

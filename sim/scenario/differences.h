@@ -37,4 +37,9 @@ const char *system_setting_for_difference(const struct scenario *before,
  * are not compared. */
 bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second);
 
+#define NO_PARTNER UINT32_MAX
+/* Returns the position in `other` of a topic of `one`, or NO_PARTNER. A new name at the position of
+ * a vanished one counts as a rename. */
+uint32_t matching_topic(const struct scenario *one, uint32_t topic, const struct scenario *other);
+
 #endif

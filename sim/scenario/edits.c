@@ -159,6 +159,21 @@ static bool is_same_value(const char *old, const char *now)
     return strcmp(old, now) == 0;
 }
 
+/* Returns the value in effect in one version. A path within a topic has the topic's position in the
+ * new version, which may differ from its old one. */
+static struct effective_key find_value_in_version(const struct key_edits *edits, int version,
+                                                  const char *path)
+{
+    const struct scenario *before = edits->versions[0], *after = edits->versions[1];
+    if (version == 0 && starts_with(path, "topics[")) {
+        char *rest;
+        unsigned long topic = strtoul(path + strlen("topics["), &rest, 10);
+        if (topic < after->layout.topic_count)
+            path = str("topics[%u%s", matching_topic(after, (uint32_t)topic, before), rest);
+    }
+    return find_effective_value(edits->versions[version], path);
+}
+
 /* Adds an edit for `path` if the two values differ. A NULL value stands for the value in effect in
  * its scenario, or for "not set" if that is unknown. */
 static void add_edit_if_different(struct key_edits *edits, const char *path, const cJSON *old,
@@ -166,7 +181,7 @@ static void add_edit_if_different(struct key_edits *edits, const char *path, con
 {
     struct key_edit edit = {.path = path};
     for (int version = 0; version < 2; version++) {
-        struct short_text unwritten = find_effective_value(edits->versions[version], path).value;
+        struct short_text unwritten = find_value_in_version(edits, version, path).value;
         edit.values[version] = unquoted_json_or_default(
             version ? now : old, *unwritten.text ? unwritten.text : "not set");
     }
@@ -222,13 +237,41 @@ static void compare_lists(struct key_edits *edits, const char *path, const cJSON
     }
 }
 
+/* Returns the item of `others` that matches the topic at this position, or NULL. */
+static const cJSON *matching_item(const struct scenario *one, uint32_t topic,
+                                  const struct scenario *other, const cJSON *others)
+{
+    uint32_t found = matching_topic(one, topic, other);
+    return found == NO_PARTNER ? NULL : cJSON_GetArrayItem(others, (int)found);
+}
+
+/* Compares each topic with its former self. The others count as removed or added. */
+// NOLINTNEXTLINE(misc-no-recursion): the parser limits JSON nesting to SCAN_DEPTH_MAX
+static void compare_topics(struct key_edits *edits, const cJSON *old, const cJSON *now)
+{
+    const struct scenario *before = edits->versions[0], *after = edits->versions[1];
+    uint32_t at = 0;
+    for (const cJSON *topic = old->child; topic; topic = topic->next, at++)
+        if (!matching_item(before, at, after, now))
+            add_edit_if_different(edits, str("topics[%u]", at), topic, NULL);
+    at = 0;
+    for (const cJSON *topic = now->child; topic; topic = topic->next, at++) {
+        const cJSON *former = matching_item(after, at, before, old);
+        (former ? compare_values : add_edit_if_different)(edits, str("topics[%u]", at), former,
+                                                          topic);
+    }
+}
+
 /* Adds an edit for each difference between the JSON values `old` and `now`, at any depth. */
 // NOLINTNEXTLINE(misc-no-recursion): the parser limits JSON nesting to SCAN_DEPTH_MAX
 static void compare_values(struct key_edits *edits, const char *path, const cJSON *old,
                            const cJSON *now)
 {
     if (is_object_list(old) && is_object_list(now)) {
-        compare_lists(edits, path, old, now);
+        if (strcmp(path, "topics") == 0)
+            compare_topics(edits, old, now);
+        else
+            compare_lists(edits, path, old, now);
         return;
     }
     if (!should_compare_by_key(old, path) || !should_compare_by_key(now, path)) {
@@ -293,7 +336,7 @@ static const char *kafka_name_of(const struct key_edits *edits, const char *path
     const char *names[2];
     for (int version = 0; version < 2; version++) {
         const char *preset = edits->versions[version]->preset;
-        names[version] = find_effective_value(edits->versions[version], path).kafka_name;
+        names[version] = find_value_in_version(edits, version, path).kafka_name;
         if (!names[version] || !preset || !preset_has_row("kraft", preset, INHERITS_SETTINGS))
             return NULL;
     }

@@ -83,6 +83,15 @@ warns "test warns" test "$stuck" --strict
 warns "compare warns" compare "$stuck" --strict --runs 20 --both 'timeline[0].node=follower' --set disk.fsync=1ms
 "$program" baseline save "$stuck" --runs 20 >/dev/null
 warns "a baseline warns" baseline check "$stuck"
+for command in "sweep --runs 2" test "baseline check"; do
+    # shellcheck disable=SC2086 # the command has several words
+    "$program" $command "$stuck" >"$folder/out"
+    holds "$command says that the client is not served again" judged WARN "ended with clients still waiting for service"
+done
+"$program" sweep "$stuck" --runs 2 --set 'timeline[0].for=20s' >"$folder/out"
+holds "  but not if the node returns" judged WARN "had failed or slow requests"
+"$program" test --preset etcd --runs 1 --zones 3 --only zone:a --client one >"$folder/out"
+holds "the row of a standard fault warns of it too" says_like "WARN [^W]* until repaired"
 expect "a client that is never served still fails" 1 "$program" run "$stuck" --strict --set 'timeline[0].at=1ms'
 
 # ---- an expected harm hides neither another harm nor more of itself ----

@@ -190,6 +190,13 @@ TEST_EACH(an_objective_is_met_missed_or_undecided_over_all_runs, 0, countof(batc
 /* t/0 never gets its first leader, but t/1 does. */
 #define ONLY_T1_STARTS UNREPLICATED("30s") TIMELINE(AT("0s", "crash", ON("n1")))
 
+#define LEADER_ALONE \
+    "'duration': '40s', 'cluster': {'nodes': ['b1', 'b2', 'b3', 'c1'], 'controllers': ['c1'], " \
+    "'raft': {'preset': 'kraft-4.3'}}, 'clients': [{'produce': {'topic': 't', 'every': '1s'}}], " \
+    "'topics': [{'name': 't', 'partitions': 1, 'replication_factor': 3, " \
+    "'min_insync_replicas': 2}], " \
+    "'timeline': [{'at': '10s', 'do': 'isolate', 'node': ['b2', 'b3'], 'for': '20s'}]"
+
 static const struct {
     const char *scenario, *objective;
     const char *instead; /* the metric that the warning suggests, or "" without a warning */
@@ -198,6 +205,9 @@ static const struct {
     {BROKER_DIES, "'partition[pause].total_ms': '<= 15s'", "failover_ms"},
     {RAFT("15s") CRASH("leader"), "'failover[crash].total_ms': '<= 5s'", ""},
     {BROKER_DIES, "'partition[crash].total_ms': '<= 15s'", ""},
+    {LEADER_ALONE, "'partition.unavailable_ms': '<= 5s'", "partition.longest_outage_ms"},
+    {LEADER_ALONE, "'partition.unavailable_ms': '<= 60s'", ""},
+    {BROKER_DIES, "'partition.unavailable_ms': '<= 60s'", ""},
     {RAFT("15s") CRASH("follower"), "'failover[pause].total_ms': '<= 5s'", ""},
     {KAFKA("30s") CRASH("n3"), "'partition[pause].total_ms': '<= 15s'", ""},
     {RAFT("15s") CRASH("leader"), "'leader_changes': '<= 1'", ""},

@@ -2,7 +2,7 @@
 
 #include <math.h>
 
-static double metric_or_nan(struct measures *measures, const char *name)
+double metric_or_nan(struct measures *measures, const char *name)
 {
     const struct metric_ref ref = metric_named(name);
     const struct value value = measure_value(measures, &ref, 0);

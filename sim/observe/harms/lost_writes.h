@@ -34,4 +34,7 @@ const char *harm_title_with_split(enum harm_id id, struct lost_writes lost);
 const char *harm_phrase_with_split(enum harm_id id, const struct scenario *failed,
                                    struct lost_writes lost);
 
+/* Returns a run's value of the metric, or NaN if it has none. */
+double metric_or_nan(struct measures *measures, const char *name);
+
 #endif

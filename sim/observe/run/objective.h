@@ -77,10 +77,20 @@ struct objective_tally {
     double later_failed_share;
     /* The Raft leader, and a partition's leader, had an outage in some run. */
     bool leader_failed, partitions_failed;
+    /* The largest partition.longest_outage_ms that exceeds its run's partition.unavailable_ms. */
+    double longest_uncounted_ms;
     uint32_t open_states;   /* account.open of all runs */
     uint32_t lasting_harms; /* the harms that some run still had at its end */
     struct lost_writes lost;
 };
+
+/* Adds a run's values of these two metrics, which are NaN if it has none. */
+static inline void objectives_add_partition_times(struct objective_tally *tally,
+                                                  double longest_outage_ms, double unavailable_ms)
+{
+    if (longest_outage_ms > unavailable_ms && longest_outage_ms > tally->longest_uncounted_ms)
+        tally->longest_uncounted_ms = longest_outage_ms;
+}
 
 /* Returns true if every time that has only a lower bound in these runs lasted until a repair. */
 bool unended_means_until_repaired(const struct objective_tally *tally);

@@ -8,22 +8,6 @@
 /* Weights for the similarity of two clients. Each outweighs all smaller ones together. */
 enum { SAME_ACKS = 1, SAME_LOAD = 2, SAME_TOPIC = 4, SAME_KIND = 8 };
 
-static uint32_t topic_named(const struct scenario *scenario, const char *name)
-{
-    for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
-        if (strcmp(scenario->topic_names[i], name) == 0)
-            return i;
-    return NO_PARTNER;
-}
-
-uint32_t matching_topic(const struct scenario *one, uint32_t topic, const struct scenario *other)
-{
-    uint32_t found = topic_named(other, one->topic_names[topic]);
-    bool is_renamed = found == NO_PARTNER && topic < other->layout.topic_count &&
-                      topic_named(one, other->topic_names[topic]) == NO_PARTNER;
-    return is_renamed ? topic : found;
-}
-
 /* Returns true if both clients have the same median interval, active period, request size and
  * location. */
 static bool has_same_load(const struct client_plan *first, const struct client_plan *second)

@@ -2,9 +2,7 @@
 #ifndef SIM_STUDY_SIDES_CLIENTS_H
 #define SIM_STUDY_SIDES_CLIENTS_H
 
-#include "sim/scenario/scenario.h"
-
-#define NO_PARTNER UINT32_MAX
+#include "sim/scenario/differences.h"
 
 /* For each client of `one`, returns the position of the most similar client of `other`, or
  * NO_PARTNER. No position is used twice. The caller frees the result. */
@@ -16,9 +14,6 @@ uint8_t *flows_of_clients(const struct scenario *scenario);
  * there were any. */
 bool remove_unmatched_flows(uint8_t *flows, const struct scenario *one,
                             const struct scenario *other);
-/* Returns the position in `other` of a topic of `one`, or NO_PARTNER. A new name at the position of
- * a vanished one counts as a rename. */
-uint32_t matching_topic(const struct scenario *one, uint32_t topic, const struct scenario *other);
 /* Returns true unless each client of `before` has its own client in `after` that sends at least as
  * much. The order of the clients does not matter. */
 bool has_less_load(const struct scenario *before, const struct scenario *after);
