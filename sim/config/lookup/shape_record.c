@@ -214,7 +214,7 @@ static struct cluster_shape *copy_as_recorded(const struct cluster_shape *now)
     return shape;
 }
 
-struct cluster_shape *shape_from_record(const cJSON *record, bool is_of_this_version,
+struct cluster_shape *shape_from_record(const cJSON *record, bool trusts_sizes,
                                         const struct cluster_shape *now)
 {
     struct cluster_shape *shape = copy_as_recorded(now);
@@ -222,8 +222,7 @@ struct cluster_shape *shape_from_record(const cJSON *record, bool is_of_this_ver
     shape->digest = files.at[FILES_DIGEST];
     shape->lose_disks[SHAPE_VOTERS].value = files.at[FILES_LOSE_DISKS] != 0;
     read_dangers(shape, record);
-    /* Within one version, only another preset has other keys. */
-    if (is_of_this_version || files.at[FILES_READER] == now->reader) {
+    if (trusts_sizes || files.at[FILES_READER] == now->reader) {
         shape->is_foreign = files.at[FILES_FOREIGN];
         read_sizes(shape, record);
         read_unapplied(shape, record, now);

@@ -9,9 +9,10 @@ struct cJSON;
 
 /* The caller owns the result. */
 struct cJSON *shape_to_record(const struct cluster_shape *shape);
-/* Returns the recorded shape, for a comparison with `now`. Whatever the recording version of
- * raftsim did not look for is copied from `now`, and so does not differ. The caller frees it. */
-struct cluster_shape *shape_from_record(const struct cJSON *record, bool is_of_this_version,
+/* Returns the recorded shape, for a comparison with `now`. A guard that the record lacks is copied
+ * from `now`, and so does not differ. So are the sizes, topics and unapplied settings if raftsim
+ * now looks for other keys, unless `trusts_sizes`. The caller frees the result. */
+struct cluster_shape *shape_from_record(const struct cJSON *record, bool trusts_sizes,
                                         const struct cluster_shape *now);
 /* Returns `now` without the dangerous values that the record has no guard for. A NULL record has no
  * guards. The caller frees the result. */
