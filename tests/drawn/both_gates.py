@@ -61,8 +61,9 @@ def reshaped(chance: random.Random, scenario: Json) -> list[Json]:
     zones = zones_of(scenario)
     source, target = chance.sample(sorted(zones), 2)
     moved = chance.choice(zones[source])
-    layouts = [zones | {source: [], target: zones[target] + zones[source]},
-               zones | {source: [node for node in zones[source] if node != moved], target: [*zones[target], moved]}]
+    layouts: list[Json] = [
+        zones | {source: [], target: zones[target] + zones[source]},
+        zones | {source: [node for node in zones[source] if node != moved], target: [*zones[target], moved]}]
     edits = [with_cluster(scenario, {"zones": {zone: nodes for zone, nodes in layout.items() if nodes}}) for layout in layouts]
     voters = controller_names(scenario)
     if not has_topics(scenario):
