@@ -20,7 +20,8 @@ test_beside_calm "  but not by its beginning" 3 failover --accept message=know
 long="RuntimeError: $(printf 'the log is out of order. %.0s' 1 2 3 4 5 6 7)Stop"
 build_library talkative "$(fails_in_term 2 | sed "s/known/$long/")"
 "$program" test "$folder/calm.json" "$folder/failover.json" --backend "$folder/libtalkative.so" --accept "message=$long" >"$folder/out"
-holds "a long message does not end the verdict early" judged PASS "message=RuntimeError:" "Stop occurred in"
+holds "a long message does not end the verdict early" \
+    grep -q '^PASS .*message=RuntimeError:.* Stop occurred in' <(sed '/^ *also  /,$d' "$folder/out" | tr -s ' \n' ' ')
 plan early "{\"duration\": \"2s\", $cluster, $crash, \"windows\": {\"early\": [\"0s\", \"900ms\"]},
     \"expect\": {\"leaders.count@early\": \"== 0\"}}"
 test_beside_calm "an accepted crash hides no check that failed before it" 1 early --accept message=known
