@@ -20,11 +20,11 @@ struct row {
 /* Identifies a guard by its rule. A new name, alias or limit makes it a new guard. */
 static uint64_t guard_id(const struct danger *danger)
 {
-    return name_hash(str("%s|%s|%d|%s|%s|%s|%" PRIu64 "|%" PRIu64 "|%d%d%d%d", danger->name,
+    return name_hash(str("%s|%s|%d|%s|%s|%s|%" PRIu64 "|%" PRIu64 "|%d%d%d%d%d", danger->name,
                          JOIN("", danger->alias), (int)danger->when, JOIN("", danger->if_unset),
                          JOIN("", danger->also_default), JOIN("", danger->less_than), danger->limit,
                          danger->by_default, danger->is_derived, danger->counts_servers,
-                         danger->of_pods, danger->of_topics));
+                         danger->of_pods, danger->of_topics, danger->is_duration));
 }
 
 /* ---- writing ---- */
