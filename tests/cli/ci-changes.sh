@@ -132,3 +132,10 @@ cp scenarios/plain.json "scenarios/$odd.json" && commit_all >/dev/null && rm "sc
 expect "a file's name may look like markup or a workflow command" 0 step RAFTSIM_BASE=HEAD
 holds "  it stays in a code block" test "$(grep -c 'error::a' junit/raftsim.md)/$(grep -c '^    .*<b>.*error::a' junit/raftsim.md)" = 1/1
 holds "  and is no command in the log" eval 'complained error::a && ! grep -E "^ *::|##\[" "$folder/out" "$folder/err"'
+
+undo_changes && git checkout -q -b develop && git rm -q scenarios/plain.json && commit_all >/dev/null
+git checkout -q main && git rm -q scenarios/kafka.baseline && commit_all >/dev/null
+git checkout -q -B feature && git merge -q --no-edit develop && git rm -q scenarios/etcd.baseline && commit_all >/dev/null
+cd .. && rm -rf clone && git clone -q --depth 1 "file://$PWD/origin" clone && cd clone || exit 1
+expect "a branch with two merge bases passes" 0 step CI_DEFAULT_BRANCH=main CI_COMMIT_BRANCH=feature RAFTSIM_BRANCHES=develop
+holds "  and has a list for each" test "$(grep -c '^    Since \|removed   scenarios/etcd.baseline' junit/raftsim.md)" -eq 4
