@@ -246,11 +246,11 @@ static const struct decision allowed_of_partitions[] = {
      IMPATIENT("220s") TIMELINE(SOME_SLOW_FLUSHES("10s", "200s", 0.02, 0.98)),
      "harms: records-dropped | records-dropped/count: 15..35"},
     {"an outage allows failed records around it",
-     IMPATIENT("70s") STRICT EXPECTING("long-outage")
+     IMPATIENT("70s") STRICT ", 'expected_harms': ['long-outage', 'client-outage']"
      TIMELINE(SOME_SLOW_FLUSHES("10s", "40s", 0.5, 0.5) LEADER_DOWN("t", "20s", "20s")),
      "status: 0 | expected: *requests-failed*"},
     {"but they must also end with it",
-     IMPATIENT("110s") STRICT EXPECTING("long-outage")
+     IMPATIENT("110s") STRICT ", 'expected_harms': ['long-outage', 'client-outage']"
      TIMELINE(SOME_SLOW_FLUSHES("10s", "90s", 0.5, 0.5) LEADER_DOWN("t", "20s", "20s")),
      "status: 1 | failure: requests-failed"},
     {"a limit allows the outage that it measured",

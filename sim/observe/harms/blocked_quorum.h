@@ -6,7 +6,8 @@
 #include "sim/base/interval.h"
 #include "sim/cluster/state.h"
 
-/* Counts only the stretches that ended within the outage, because a fault did. */
+/* Counts only the stretches that ended within the outage, because a fault did. Returns 0 if nodes
+ * were only down, paused or cut off: the episode's `no_quorum` has measured that. */
 uint64_t blocked_quorum_ns(const struct cluster_state *cluster, struct interval outage);
 
 #endif

@@ -57,11 +57,14 @@ const char *find_broken_law(const struct measures *measures)
     return law;
 }
 
-void assert_laws_if_enabled(const struct measures *measures)
+bool laws_are_enabled(void)
 {
     const char *enabled = getenv("RAFTSIM_CHECK_LAWS");
-    if (!enabled || strcmp(enabled, "1") != 0)
-        return;
+    return enabled && strcmp(enabled, "1") == 0;
+}
+
+void assert_laws(const struct measures *measures)
+{
     const char *law = find_broken_law(measures);
     if (law)
         must_failed(law, __FILE__, __LINE__);

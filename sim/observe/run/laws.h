@@ -7,8 +7,10 @@
 
 /* Returns the first law that the finished measurements break, or NULL. */
 const char *find_broken_law(const struct measures *measures);
-/* Ends the program with an internal error if a law is broken and the environment has
- * RAFTSIM_CHECK_LAWS=1. The tests set it; users' runs neither pay for the laws nor stop at one. */
-void assert_laws_if_enabled(const struct measures *measures);
+/* Returns true if the environment has RAFTSIM_CHECK_LAWS=1. The tests set it; users' runs neither
+ * pay for the laws nor stop at one. */
+bool laws_are_enabled(void);
+/* Ends the program with an internal error if a law is broken. */
+void assert_laws(const struct measures *measures);
 
 #endif
