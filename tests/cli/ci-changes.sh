@@ -59,6 +59,7 @@ lists "so has one that was saved with other settings than its scenario's" "elect
 undo_changes
 echo 'unsafe-no-fsync: true' >>etcd.yaml && edit scenarios/etcd.json 'del(.strict)' && edit scenarios/plain.json '.timeline[0].for = "1ms"'
 lists "a dangerous setting and a weaker verdict are listed" "changed scenarios/etcd.json" unsafe-no-fsync "strict: true → false"
+holds "  without a flag that test lacks" lacks --accept-change
 tells "so is a weaker fault in a scenario without a baseline" "changed scenarios/plain.json change timeline[0].for: not set → 1ms"
 undo_changes
 rm scenarios/{etcd.baseline,plain.json,kafka.*}

@@ -200,9 +200,10 @@ struct strs baseline_edits_for_review(const struct scenario *old, const struct s
     struct strs edits = baseline_edits_between(old, now, &(struct settings){0});
     strs_add(&edits, IF(old->strict != now->strict, STRICT_KEY ": %s",
                         now->strict ? "false → true" : "true → false"));
-    const struct strs risks = list_risks(find_risks(
-        (const struct scenario *const[]){old, now},
-        (const struct cluster_shape *const[]){old->deployed_shape, now->deployed_shape}));
+    /* As a baseline check names them, without advice that only `compare` can follow. */
+    cJSON *guards = guards_to_record(old);
+    const struct strs risks = list_risks(find_risks_since_baseline(old, guards, true, now));
+    cJSON_Delete(guards);
     for (size_t i = 0; i < risks.count; i++)
         strs_add(&edits, risks.items[i]);
     return edits;
