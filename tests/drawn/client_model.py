@@ -14,6 +14,8 @@ from typing import NamedTuple
 from scenario_facts import Json, faults_of, parse_ms
 
 COLD_START_MS, JOIN_MS, HEALTHY_MS = 3000, 5000, 1000
+# These faults hold something up only if they are strong enough.
+SLOWDOWNS = {"slow", "disk-slow", "delay", "reorder", "hold", "loss", "drop", "duplicate", "clock-drift", "disk-lie"}
 
 
 class Range(NamedTuple):
@@ -41,6 +43,7 @@ NEVER = Span(0, 0)
 class Request:
     sent: float
     led_since: float = inf  # When it was sent, a leader had been working since this time.
+    node: str | None = None  # A Raft client sent it to this node.
     ended: float = inf
     ok: bool = False
     # "A client may keep asking a removed or faulty node while a healthy node leads a healthy quorum. Such requests count
@@ -102,14 +105,18 @@ class Model:
     flows: list[Flow]
     elected: float  # Raft and every partition had their first leader, or 0.
     first_action: float
+    first_sure_fault: float  # This is the first action that is no slowdown.
     end: float
+    leaders: dict[str, set[str]]  # These brokers have led a partition of each topic.
 
     def warm(self, flow: Flow) -> Range:
         """Returns when the flow's cold start ended. "A client's or partition's first wait belongs to the cold start [...] if it
-        succeeds within 3 s of the first election and before any fault, or at its next attempt"."""
+        succeeds within 3 s of the first election and before any fault, or at its next attempt". A trace does not show
+        whether this applies: "A slowdown that held nothing up, such as a small clock drift, is no fault here."
+        """
         first = min((one.ended for one in flow.requests if one.ok), default=inf)
-        if first <= self.elected + COLD_START_MS and first < self.first_action:
-            return Range(first, first)
+        if first <= self.elected + COLD_START_MS and first < self.first_sure_fault:
+            return Range(first if first < self.first_action else min(first, self.elected), first)
         attempt = next((one.sent for one in flow.requests if one.sent >= self.elected), self.elected)
         is_next = flow.requests[0].sent < self.elected and first <= attempt + HEALTHY_MS
         return Range(self.elected, first if is_next else self.elected)
@@ -196,13 +203,14 @@ class Reader:
         self.flows: dict[tuple[int, str, str | None], Flow] = {}
         self.requests: dict[tuple[str, int], tuple[Flow, Request]] = {}
         self.now = self.last_repair = 0.0
-        self.first_action = self.led_since = inf
+        self.first_action = self.first_sure_fault = self.led_since = inf
         self.leader: str | None = None
         self.elections: dict[str, float] = {}  # The first one of Raft and of each partition.
         self.newest_commit: dict[int, int] = defaultdict(int)  # Of each default client.
         self.logs: dict[str, list[int]] = defaultdict(list)  # The records that each partition's latest leader has.
         self.partitions: dict[int, str] = {}  # Of each stored record.
         self.epochs: dict[str, int] = {}
+        self.leaders: dict[str, set[str]] = defaultdict(set)
         self.first_stored: dict[str, float] = {}
         self.read_up_to: dict[tuple[int, str], int] = defaultdict(int)
 
@@ -212,16 +220,18 @@ class Reader:
             self.flows[client, kind, partition] = Flow(client, kind, partition, has_replies, stops=parse_ms(until) if until else inf)
         return self.flows[client, kind, partition]
 
-    def send(self, key: tuple[str, int], flow: Flow) -> Request:
-        flow.requests.append(Request(self.now, self.led_since))
+    def send(self, key: tuple[str, int], flow: Flow, node: str | None = None) -> Request:
+        flow.requests.append(Request(self.now, self.led_since, node))
         self.requests[key] = flow, flow.requests[-1]
         return flow.requests[-1]
 
     def finish(self, request: Request, ok: bool) -> None:
         request.ended, request.ok, request.maybe_repaired = self.now, ok, request.sent <= self.last_repair
 
-    def action_begin(self, _: Json) -> None:
+    def action_begin(self, record: Json) -> None:
         self.first_action = min(self.first_action, self.now)
+        if record["item"] >= len(self.faults) or self.faults[record["item"]]["do"] not in SLOWDOWNS:
+            self.first_sure_fault = min(self.first_sure_fault, self.now)
 
     def action_end(self, record: Json) -> None:
         if record["item"] < len(self.faults) and self.faults[record["item"]].get("until_repaired"):
@@ -234,7 +244,7 @@ class Reader:
     def called(self, record: Json) -> None:
         if record["client"]:  # Client 0 is the action `propose`.
             flow = self.flow(record["client"], "read" if record["kind"] == "read" else "propose", None, True)
-            self.send(("call", record["call"]), flow).maybe_excused = record["to"] != self.leader
+            self.send(("call", record["call"]), flow, record["to"]).maybe_excused = record["to"] != self.leader
 
     def answered(self, record: Json) -> None:
         if ("call", record["call"]) in self.requests:
@@ -244,7 +254,8 @@ class Reader:
 
     def command_sent(self, record: Json) -> None:
         """A command that is never committed leaves its client nothing to wait for, so it fails at once."""
-        self.send(("command", record["command"]), self.flow(record["client"], "propose", None, False)).ended = self.now
+        flow = self.flow(record["client"], "propose", None, False)
+        self.send(("command", record["command"]), flow, record["to"]).ended = self.now
 
     def not_received(self, record: Json) -> None:
         """The default client "always knows the leader", so a command for another node that is down does not count."""
@@ -276,6 +287,7 @@ class Reader:
     def partition_led(self, record: Json) -> None:
         name = record["partition_name"]
         self.elections.setdefault(name, self.now)
+        self.leaders[name.rpartition("/")[0]].add(record["node"])
         if record["term"] >= self.epochs.get(name, 0):
             self.epochs[name] = record["term"]
             del self.logs[name][record["end"]:]
@@ -336,4 +348,4 @@ def read_model(scenario: Json, trace: str) -> Model:
         reader.now = record["at_ns"] / 1e6
         getattr(reader, record["record"])(record)
     return Model([flow for flow in reader.flows.values() if flow.requests], max(reader.elections.values(), default=0),
-                 reader.first_action, reader.now)
+                 reader.first_action, reader.first_sure_fault, reader.now, reader.leaders)

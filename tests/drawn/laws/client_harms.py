@@ -41,9 +41,16 @@ def limit_ms(scenario: Json, flow: Flow, after_failure: bool) -> float:
     return max(HEALTHY_MS, failover + interval_ms(scenario, flow))
 
 
-def node_failed(result: Json, time: Span) -> bool:
-    failures = [(row["start_ms"], row_end_ms(row)) for row in result["outages"] if row["subject"] != "client"]
-    failures += [(one["at_ms"], one["end_ms"] or inf) for one in result["actions"] if one["do"] in NODE_FAILURES and "at_ms" in one]
+def node_failed(scenario: Json, result: Json, model: Model, flow: Flow, time: Span) -> bool:
+    """Returns whether "a leader, or a node that the client asked, failed meanwhile". That is Raft's leader, or one of the
+    client's topic. A consumer also asks its group's coordinator."""
+    topics = {scenario["clients"][flow.client - 1][flow.kind].get("topic"), *["__consumer_offsets"] * (flow.kind == "consume")}
+    asked = {one.node for one in flow.requests if time.start <= one.sent <= time.end}
+    asked |= {broker for topic in topics for broker in model.leaders.get(topic, ())}
+    failures = [(row["start_ms"], row_end_ms(row)) for row in result["outages"]
+                if row["subject"] == "leader" or row["subject"] != "client" and row["name"].rpartition("/")[0] in topics]
+    failures += [(one["at_ms"], one["end_ms"] or inf) for one in result["actions"]
+                 if one["do"] in NODE_FAILURES and "at_ms" in one and (one["do"] == "partition" or asked & set(one["nodes"]))]
     return any(start < time.end and time.start <= end for start, end in failures)
 
 
@@ -54,7 +61,7 @@ def long_wait(scenario: Json, result: Json, model: Model, flow: Flow, scale: flo
         else:  # A consumer's fetch is sent before its record exists, so an earlier failure may hold it up.
             asked = Span(time.start - (30000 if flow.kind == "consume" else interval_ms(scenario, flow)), time.end)
             is_long = length.low > ordinary_failover_ms(scenario) and \
-                length.low > scale * limit_ms(scenario, flow, node_failed(result, asked))
+                length.low > scale * limit_ms(scenario, flow, node_failed(scenario, result, model, flow, asked))
         if is_long:
             return f"from {time.start:.0f} to {time.end:.0f} ms"
     return None

@@ -18,10 +18,26 @@ def terms_are_counted(case: Case) -> Iterator[str]:
             yield f"{name} is {figure(case.result(), name)}, but the trace has {count}"
 
 
+def voters_at(case: Case, at_ms: float) -> set[str]:
+    """Returns the voters of a scenario that changes no members. Only an autopilot removes any, and only while they are down."""
+    everyone = set(controller_names(case.incident))
+    voters, index = set(everyone), 0
+    down: set[str] = set()
+    for record in case.records("started", "crashed", "members"):
+        if record["at_ms"] > at_ms:
+            break
+        if record["record"] != "members":
+            down = down | {record["node"]} if record["record"] == "crashed" else down - {record["node"]}
+        elif record["index"] > index:
+            index = record["index"]
+            voters = everyone if record["voters"] == len(everyone) else voters - down if record["voters"] < len(voters) else voters
+    return voters
+
+
 def converged_ms(case: Case, outage: Outage) -> float:
     """Returns when all running voters first followed the leader that ended the outage, in its term."""
     winner = [record for record in case.records("became_leader") if record["at_ms"] <= outage.end_ms][-1]
-    voters, goal = controller_names(case.incident), (winner["node"], winner["term"])
+    voters, goal = voters_at(case, outage.end_ms), (winner["node"], winner["term"])
     following: dict[str, tuple[str | None, int]] = {}  # This has the leader and the term of each running node.
     for record in case.records("started", "crashed", "follows", "term"):
         node = record["node"]
