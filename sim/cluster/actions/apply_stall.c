@@ -11,12 +11,13 @@ static void end_apply_stall(struct world *world, struct deed *fault)
     deed_each(world, fault, node_resume_apply);
 }
 
-/* Even with nothing to apply, a stalled leader serves nobody, and a stalled node answers no read.
- */
+/* Even with nothing to apply, a stalled leader serves nobody, and a stalled node answers no read. A
+ * stall that outlasts an earlier one takes over the entries that were already waiting. */
 static bool acts(const struct world *world, const struct deed *fault)
 {
     for (uint32_t id = 0; (id = raft_set_next(&fault->nodes, id));)
-        if ((id == fault->leader || world->state.scenario->any_reads) &&
+        if ((id == fault->leader || world->state.scenario->any_reads ||
+             world->nodes[id].machine_due > world->nodes[id].state.applied) &&
             is_first_on_running_node(world, fault, id))
             return true;
     return false;

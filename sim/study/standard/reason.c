@@ -23,9 +23,9 @@ static bool lasted_until_repair(const struct run *run, enum harm_id id)
     if (!harms_have(run->account.harms, id) || run->account.open & run->account.harms)
         return false;
     const struct harm_sign *sign = &run->account.signs[id];
+    const uint32_t subjects = OUTAGES_OF_SERVICE | WAITS_OF_PRODUCERS | WAITS_WITH_PAUSES;
     for (struct outage one = {0};
-         !sign->repeated &&
-         outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE | WAITS_OF_PRODUCERS, &one);)
+         !sign->repeated && outage_next_until_repaired(run->measures, subjects, &one);)
         if (one.from_ns <= sign->began_ns && one.to_ns == sign->ended_ns)
             return true;
     return false;
