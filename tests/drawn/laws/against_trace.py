@@ -20,6 +20,16 @@ def must_stop_writes(case: Case, outage: Outage) -> bool:
         writable_until_ms(case, outage) == outage.start_ms
 
 
+def unawaited_commits(case: Case, outage: Outage, end_ms: float) -> set[float]:
+    """Returns when Raft's leader resumed with a commit, if every client had given up on what it committed until `end_ms`."""
+    commands = {record["call"] for record in case.records("called") if record["kind"] != "read" and record["at_ms"] > outage.start_ms}
+    served = any(record["call"] in commands and record["outcome"] == "ok" and record["at_ms"] < end_ms
+                 for record in case.records("answered"))
+    if outage.name or served or case.records("command_sent"):  # The default client never gives up.
+        return set()
+    return {record["at_ms"] for record in case.records("serving") if record["node"]}
+
+
 @law()
 def outage_stops_writes(case: Case) -> Iterator[str]:
     """No write that is made during an outage succeeds within it. A leader may still write in the time that
@@ -28,6 +38,9 @@ def outage_stops_writes(case: Case) -> Iterator[str]:
     A Raft leader that waits for its disk may commit through its followers, although it cannot reply.
     docs/measures.md: "A leader that stops applying entries, as on a slow disk, counts as lost until it resumes."
 
+    A Raft leader that resumes for a moment may commit a command whose client has given up.
+    docs/measures.md: "If it steps down or stalls again at once, and has served no waiting request, that is the same failover."
+
     A lost partition leader acknowledges by itself with acks=1, or if it is alone in its ISR.
     docs/measures.md: "It is lost, whatever the producers' `acks`."
     """
@@ -35,7 +48,8 @@ def outage_stops_writes(case: Case) -> Iterator[str]:
     require(outages)
     for outage in outages:
         end = outage.end_ms - ORDINARY_REQUEST_MS  # The outage lasts until the leader has also stored and applied the write.
-        if early := [time for time in success_times(case, outage.name, outage.start_ms) if time < end]:
+        early = [time for time in success_times(case, outage.name, outage.start_ms) if time < end]
+        if early := early and sorted(set(early) - unawaited_commits(case, outage, end)):
             yield f"{len(early)} writes succeed from {early[0]:.0f} ms on, within {outage}"
 
 
