@@ -65,7 +65,7 @@ def needed_beyond_thresholds(twins: Twins, outage: Json) -> list[Repair]:
 
 def judge_survival(twins: Twins) -> Answer:
     repairs, found = all_repairs(twins, FLOOR_MS), harms(twins.result)
-    if needed(repairs) and found & {"not-survived", "data-lost"}:
+    if needed(repairs) and "not-survived" in found:
         return Answer(RIGHT_FAILURE, needed(repairs))
     if needed(repairs):
         missed = [late for repair in needed(repairs) for late in needed_beyond_thresholds(twins, repair.outage)]
@@ -126,7 +126,6 @@ def survival_matches_twin(case: Case) -> Iterator[str]:
       Before then, an outage passes if replacing its leader would have ended it.
     - docs/measures.md: "After a node fails, a client may wait for an ordinary failover plus its own `timeout`."
     - reports/methods.md: "A client may keep asking a removed or faulty node while a healthy node leads a healthy quorum."
-    - reports/methods.md: "A run with the more serious harm `data-lost` does not report it."
     """
     yield from violations(case, judge_survival(Twins(case.run, twin_incident(case))))
 
