@@ -64,6 +64,8 @@ for limit in 'failover_ms:' 'client.wait_ms@calm:' "client.wait_ms@fault:$early"
 done
 "$program" sweep "$folder/raft.json" "${until[@]}" --set 'objectives={}' --runs 2 --store "$folder/plain.db" >/dev/null
 is_judged "an objective that is added to stored runs passes" "$early" merge "$folder/plain.db" --objective 'client.wait_ms<=1s'
+holds "the stored times of the faults belong to no objective, since 1.0.0 would judge them as its values" \
+    test "$(sqlite3 "$folder/plain.db" "SELECT DISTINCT expectation FROM asked WHERE kind IN ('first fault', 'last outage')")" = -1
 
 overtaken="timeline[1] (pause) began during a roll that waiting had delayed past it"
 everywhere "a fault that a slow roll overtakes passes" "$overtaken" roll
