@@ -50,6 +50,9 @@ edit scenarios/etcd.json '.description = "text" | .timeline[0].at = "3000ms"' &&
 cp scenarios/plain.json scenarios/new.json && save scenarios/plain.json && rm package.json
 lists_nothing "a description, a log level, a new scenario, a new baseline or another JSON file"
 undo_changes
+cp etcd.yaml copy.yaml && edit scenarios/etcd.json '.cluster.raft.settings = "../copy.yaml"' && sed -i s/1000/5000/ etcd.yaml
+lists "a scenario that reads a copy of the deployed file is listed" "changed scenarios/etcd.json" '"../copy.yaml" instead of "../etcd.yaml"'
+undo_changes
 sed -i s/1000/2000/ etcd.yaml && save scenarios/etcd.json
 lists "a replaced baseline has its settings and results" "replaced scenarios/etcd.baseline" "election-timeout: 1000 ms → 2000 ms" \
     "result failover[crash].total_ms p50"

@@ -72,13 +72,13 @@ static const struct made_change changes[] = {
      "client.wait_ms", FAILS},
     /* It reduces redundancy that no fault needs. Three voters tolerate as many failures as four. */
     {ETCD, "full-restart", VOTERS(5), VOTERS(4), NULL, false, 6, JUDGED_UNDECIDED, NULL,
-     "its voters fall from 5 to 4", IN_DOUBT},
+     "the voters survive the loss of 1 node instead of 2", IN_DOUBT},
     {ETCD, "crash", VOTERS(4), VOTERS(3), NULL, false, 0, JUDGED_WARN, "cost",
      "but has no new harm under 1 fault.", PASSES},
     {ETCD, "full-restart", ZONES(5), ZONES(3), NULL, false, 6, JUDGED_UNDECIDED, NULL,
-     "its zones fall from 5 to 3", IN_DOUBT},
+     "the voters survive the loss of 1 zone instead of 2", IN_DOUBT},
     {"kraft", "full-restart", REPLICAS(4), REPLICAS(3), NULL, false, 6, JUDGED_UNDECIDED, NULL,
-     "its replicas fall from 4 to 3", IN_DOUBT},
+     "topic orders survives the loss of 2 nodes instead of 3", IN_DOUBT},
     /* It fails a row that its deployment calls for, which A lacks or fails too. */
     {ETCD, "together", VOTERS(3), TWO_OF_THREE_TOGETHER, NULL, false, 1, JUDGED_FAIL, "worse",
      "voters fail together: In 2 of 2 runs", FAILS},

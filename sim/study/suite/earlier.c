@@ -217,6 +217,21 @@ static void write_baseline(const struct listing *listing, const char *old_path, 
         baseline_write_file_changes(old, now, &versions->now, versions->edits, listing->doc);
 }
 
+/* Returns the value of cluster.raft.settings as it is written, or "none". */
+static const char *settings_files_of(const char *path)
+{
+    struct json json = {0};
+    const cJSON *files =
+        scenario_open_file(&json, path, &(struct error){0})
+            ? json_member(json_member(json_member(json.root, "cluster"), "raft"), "settings")
+            : NULL;
+    char *text = files ? json_text(files) : NULL;
+    const char *written = text ? str_escaped(str("%s", text)) : "none";
+    free(text);
+    json_close(&json);
+    return written;
+}
+
 static void write_changes(const struct listing *listing, const char *old_path, const char *path)
 {
     struct versions versions;
@@ -224,11 +239,18 @@ static void write_changes(const struct listing *listing, const char *old_path, c
     const char *old = in_copy(listing, old_path);
     bool is_unknown = !(versions.is_old_read && versions.is_now_read) && path_is_regular(old) &&
                       !have_same_bytes(old, path);
+    /* A copy of the deployed file has the same settings today, but hides later changes. */
+    const char *old_files = settings_files_of(old), *files = settings_files_of(path);
+    bool reads_other_files =
+        versions.is_old_read && versions.is_now_read && strcmp(old_files, files) != 0;
     if (strcmp(old_path, path) != 0)
         write_file(listing, "renamed", str("%s → %s", old_path, path));
-    else if (versions.edits.count || is_unknown)
+    else if (versions.edits.count || is_unknown || reads_other_files)
         write_file(listing, "changed", path);
     baseline_write_edits(versions.edits, listing->doc);
+    write_detail(
+        listing, "note",
+        IF(reads_other_files, "its settings come from %s instead of %s", files, old_files));
     write_detail(listing, "note",
                  IF(is_unknown, "the %s version is invalid, so the two are not compared",
                     versions.is_now_read ? "old" : "new"));
