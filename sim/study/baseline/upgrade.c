@@ -51,8 +51,8 @@ void baseline_describe_upgrade(struct baseline_check *check, uint32_t side, bool
     const char *effect = main_effect(check, side);
     if (*effect || !reproduced)
         text_add(&check->upgrade,
-                 "Going from raftsim %s to %s changed the saved scenario's results%s. The verdict "
-                 "ignores this. Save the baseline again to remove this warning.",
+                 "Going from raftsim %s to %s changed the saved scenario's results%s. That does "
+                 "not count as a regression. Save the baseline again to remove this warning.",
                  str_escaped(check->baseline.program), RAFTSIM_VERSION,
                  *effect ? str(": %s", effect) : ", but not significantly");
 }
