@@ -288,6 +288,7 @@ static void set_key_unless_overridden(struct deployment *deployment, cJSON *obje
             paths_add(&deployment->overridden, key);
         return;
     }
+    shape_add_applied(&deployment->lookup.shape, key, value);
     struct error ignored;
     must(json_open(&text, "", value, strlen(value), &ignored));
     struct json_mark mark = deployment->mark;

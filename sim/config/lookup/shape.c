@@ -124,6 +124,33 @@ void shape_add_overridden(struct cluster_shape *shape, const char *key, const ch
     add_unapplied(shape, setting, key, name_hash(value));
 }
 
+/* Returns applied_count if the key is not applied. */
+static uint32_t find_applied(const struct cluster_shape *shape, const char *key)
+{
+    uint32_t at = 0;
+    while (at < shape->applied_count && strcmp(shape->applied[at].key, key) != 0)
+        at++;
+    return at;
+}
+
+void shape_add_applied(struct cluster_shape *shape, const char *key, const char *value)
+{
+    struct other_key setting = {0};
+    escape_into(setting.key, sizeof setting.key, key);
+    uint32_t at = find_applied(shape, setting.key);
+    if (at == APPLIED_MAX)
+        return;
+    if (at == shape->applied_count)
+        shape->applied[shape->applied_count++] = setting;
+    shape->applied[at].hash += name_hash(value);
+}
+
+static bool applies(const struct cluster_shape *shape, const struct unapplied_setting *setting)
+{
+    uint32_t at = find_applied(shape, setting->key);
+    return at < shape->applied_count && shape->applied[at].hash == setting->hash;
+}
+
 void shape_add_unread(struct cluster_shape *shape, enum unapplied_cause cause, const char *name,
                       uint64_t hash)
 {
@@ -351,7 +378,7 @@ static void report_overridden_difference(struct shape_pair *pair, const char *ke
     const struct unapplied_setting *a = find_unapplied(pair->a, key);
     const struct unapplied_setting *b = find_unapplied(pair->b, key);
     const struct unapplied_setting *either = a ? a : b;
-    if (!either || (a && b && a->hash == b->hash))
+    if (!either || (a && b ? a->hash == b->hash : applies(a ? pair->b : pair->a, either)))
         return;
     if (either->cause == CAUSE_UNREAD)
         report_unread(pair, key, "may configure the servers, but is not applied");
@@ -360,7 +387,9 @@ static void report_overridden_difference(struct shape_pair *pair, const char *ke
     if (either->cause != CAUSE_OVERRIDDEN || !begin_difference(pair, !pair->b->accepts_overridden))
         return;
     text_add(pair->text, "%s", key);
-    if (a && pair->a->is_from_record)
+    const struct cluster_shape *other = a ? pair->b : pair->a;
+    if ((a && pair->a->is_from_record) ||
+        (!(a && b) && find_applied(other, key) < other->applied_count))
         text_add(pair->text, "%s", IF(b, " (now %s)", b->value));
     else if (!a || !b || strcmp(a->value, b->value) != 0)
         text_add(pair->text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");

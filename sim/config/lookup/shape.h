@@ -55,6 +55,7 @@ enum {
     DANGERS_MAX = 40,
     DANGER_VALUES_MAX = 32,
     UNAPPLIED_MAX = 32,
+    APPLIED_MAX = 64,
     TALLIES_MAX = 2000,
     OTHER_KEYS_MAX = 400
 };
@@ -167,7 +168,8 @@ struct cluster_shape {
     struct danger_state dangers[DANGERS_MAX]; /* one for each danger of the system */
     struct unapplied_setting unapplied[UNAPPLIED_MAX];
     struct other_key others[OTHER_KEYS_MAX];
-    uint32_t topic_count, danger_count, unapplied_count, other_count;
+    struct other_key applied[APPLIED_MAX]; /* the scenario keys that the files set */
+    uint32_t topic_count, danger_count, unapplied_count, other_count, applied_count;
     bool accepts_fact[SHAPE_PARTS], accepts_overridden, accepts_unread;
     bool is_foreign; /* the files are not recognised as the system's */
     /* The shape has no texts, and --accept-change does not apply; see shape_record.h. */
@@ -197,6 +199,8 @@ void shape_override_together(struct cluster_shape *shape);
 /* Records a value that a flag or the scenario overrides. Any change to it is a risk. */
 void shape_add_overridden(struct cluster_shape *shape, const char *key, const char *value,
                           uint32_t line);
+/* Records a value that reaches the scenario. Overriding it later does not change the file. */
+void shape_add_applied(struct cluster_shape *shape, const char *key, const char *value);
 /* Records an input that may configure the servers, but is not applied. A change to it is a risk. */
 void shape_add_unread(struct cluster_shape *shape, enum unapplied_cause cause, const char *name,
                       uint64_t hash);

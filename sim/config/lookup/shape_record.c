@@ -82,6 +82,9 @@ cJSON *shape_to_record(const struct cluster_shape *shape)
     for (uint32_t i = 0; i < shape->unapplied_count; i++)
         ADD_ROW(table, name_hash(shape->unapplied[i].key), shape->unapplied[i].cause,
                 shape->unapplied[i].hash);
+    table = cJSON_AddArrayToObject(record, "applied");
+    for (uint32_t i = 0; i < shape->applied_count; i++)
+        ADD_ROW(table, name_hash(shape->applied[i].key), shape->applied[i].hash);
     table = cJSON_AddArrayToObject(record, "topic_kinds");
     for (uint32_t i = 0; i < shape->topic_count; i++)
         ADD_ROW(table, shape->topics[i].replicas.state, shape->topics[i].replicas.value);
@@ -158,12 +161,31 @@ static void read_sizes(struct cluster_shape *shape, const cJSON *record)
 }
 
 /* Only the current files can tell the name of a recorded setting. */
-static const char *name_unapplied(const struct cluster_shape *now, uint64_t hash)
+static const char *name_setting(const struct cluster_shape *now, uint64_t hash)
 {
     for (uint32_t i = 0; i < now->unapplied_count; i++)
         if (name_hash(now->unapplied[i].key) == hash)
             return now->unapplied[i].key;
+    for (uint32_t i = 0; i < now->applied_count; i++)
+        if (name_hash(now->applied[i].key) == hash)
+            return now->applied[i].key;
     return NULL;
+}
+
+static void read_applied(struct cluster_shape *shape, const cJSON *record,
+                         const struct cluster_shape *now)
+{
+    shape->applied_count = 0;
+    for (const cJSON *one = first_row(record, "applied"); one && shape->applied_count < APPLIED_MAX;
+         one = one->next) {
+        const struct row row = read_row(one);
+        const char *name = name_setting(now, row.at[0]);
+        if (!name)
+            continue;
+        struct other_key *setting = &shape->applied[shape->applied_count++];
+        setting->hash = row.at[1];
+        snprintf(setting->key, sizeof setting->key, "%s", name);
+    }
 }
 
 static void read_unapplied(struct cluster_shape *shape, const cJSON *record,
@@ -177,7 +199,7 @@ static void read_unapplied(struct cluster_shape *shape, const cJSON *record,
     for (const cJSON *one = first_row(record, "unapplied");
          one && shape->unapplied_count < UNAPPLIED_MAX; one = one->next) {
         const struct row row = read_row(one);
-        const char *name = name_unapplied(now, row.at[0]);
+        const char *name = name_setting(now, row.at[0]);
         if (row.at[1] >= countof(gone) || (!name && has_gone[row.at[1]]))
             continue;
         has_gone[row.at[1]] |= !name;
@@ -226,6 +248,7 @@ struct cluster_shape *shape_from_record(const cJSON *record, bool trusts_sizes,
         shape->is_foreign = files.at[FILES_FOREIGN];
         read_sizes(shape, record);
         read_unapplied(shape, record, now);
+        read_applied(shape, record, now);
         read_topics(shape, record);
     }
     return shape;
