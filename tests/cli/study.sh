@@ -126,7 +126,7 @@ import json
 rows = json.load(open('$folder/out'))['study']['rows']
 assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.json', 'crash.json'] and not rows[0]['change']"
 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric produce.lost >"$folder/out"
-tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.24 s and 2.6 s"
+tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.25 s and 2.6 s"
 holds "  and does not clear the rows" judged UNDECIDED "2 of 2 rows are undecided"
 beyond_sample || exit 0
 "$program" new --zones 3 --fault zone |

@@ -12,6 +12,10 @@
 
 #include "sim/cluster/calls.h"
 
+/* The longest time between two retransmissions on a connection that a client keeps open, or
+ * between two of gRPC's redials. */
+#define KEPT_CONNECTION_NS (120 * NS_PER_S)
+
 /* Judges a call that is open or has failed. It may also have succeeded at this instant. */
 bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct call *call);
 /* Returns the fault that lost the call or caused most of its delay, or NULL. */
