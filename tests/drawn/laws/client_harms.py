@@ -4,7 +4,7 @@ The thresholds are those of reports/methods.md, with a margin of 10 % each way: 
 and a borderline one justifies a harm."""
 from collections import defaultdict
 from collections.abc import Iterator
-from itertools import accumulate, pairwise
+from itertools import accumulate, chain, pairwise
 from math import inf
 
 from client_model import HEALTHY_MS, Flow, Model, Request, Span
@@ -55,7 +55,10 @@ def node_failed(scenario: Json, result: Json, model: Model, flow: Flow, time: Sp
 
 
 def long_wait(scenario: Json, result: Json, model: Model, flow: Flow, scale: float) -> str | None:
-    for time, length in model.waits(flow):
+    """A slow record can also justify a harm: "A slow reply counts as a wait too." An acknowledgement of an earlier record
+    ends the wait, but does not show that the partition accepts writes."""
+    slow_records = model.slow_replies(flow, Span()) if scale == BORDERLINE and flow.kind == "produce" else ()
+    for time, length in chain(model.waits(flow), slow_records):
         if scale == BORDERLINE:  # Only its next record shows a client that a partition has stalled.
             is_long = length.high + interval_ms(scenario, flow) > scale * ordinary_failover_ms(scenario)
         else:  # A consumer's fetch is sent before its record exists, so an earlier failure may hold it up.
@@ -157,13 +160,21 @@ def symptoms(case: Case, scale: float) -> dict[str, str]:
     return found
 
 
+def is_unseen_by_design(scenario: Json, harm: Json) -> bool:
+    """Returns whether the harm is about an isolated leader, which still acknowledges records that are not replicated.
+    docs/measures.md: "It is lost, whatever the producers' `acks`."
+    """
+    return "that was cut off acknowledged" in harm["text"] and any(load.get("acks", "all") != "all" for load in workloads(scenario))
+
+
 def verdict_differs(case: Case) -> Iterator[str]:
     result, clear = case.result(), symptoms(case, CLEAR)
     case.counts.update([*clear, "PASS" if result["judgement"]["word"] == "PASS" else "no PASS"])
     if result["judgement"]["word"] == "PASS":
         yield from (f"the run passes, despite {symptom}: {where}" for symptom, where in clear.items())
     # A trace does not show a group's commits of its offsets.
-    reported = [harm for harm in result["harms"] if harm["name"] in SYMPTOMS and "offsets" not in harm["text"]]
+    reported = [harm for harm in result["harms"] if harm["name"] in SYMPTOMS and "offsets" not in harm["text"]
+                and not is_unseen_by_design(case.incident, harm)]
     borderline = symptoms(case, BORDERLINE) if reported else {}
     yield from (f"no client sees {harm['name']}: {harm['text']}" for harm in reported if SYMPTOMS[harm["name"]].isdisjoint(borderline))
 
