@@ -173,7 +173,9 @@ class Model:
             # It counts "each client's next request if it is slow", and a request that has just been sent shows nothing yet.
             requests = [one for one in flow.requests if one.sent <= lengthened]
             for one in flow.requests[:len(requests) + 1]:
-                if max(window.start, warm.low) <= one.sent < window.end or warm.low < warm.high and window.start <= one.sent < warm.low:
+                # "A Raft client's request from the cold start counts there if it succeeds only after that time."
+                ends_late = one.ok and not flow.partition and one.ended > min(self.elected + COLD_START_MS, self.first_action)
+                if window.start <= one.sent < window.end and (one.sent >= warm.low or warm.low < warm.high or ends_late):
                     took = min(one.ended, self.end) - one.sent
                     is_sure = warm.high <= one.sent <= lengthened and (one.ended < inf or took > HEALTHY_MS)
                     low = took if one.ok or one.ended == inf else inf  # "A failed or unanswered request exceeds every limit."

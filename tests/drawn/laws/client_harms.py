@@ -13,7 +13,8 @@ from laws.case import Case, require
 from laws.client_figures import durations, model_of, windows_of
 from laws.reading import ROUNDING_MS, harms, row_end_ms
 from laws.runner import law
-from scenario_facts import Json, election_timeout_ms, has_topics, ms, node_names, ordinary_failover_ms, parse_ms, workloads
+from scenario_facts import (Json, election_timeout_ms, faults_of, has_topics, ms, node_names, ordinary_failover_ms, parse_ms,
+                            workloads)
 
 CLEAR, BORDERLINE = 1.1, 0.9
 LONGEST_LIMIT_MS = 60000
@@ -230,7 +231,7 @@ def met_objective_matches_model(case: Case) -> Iterator[str]:
 @law()
 def untested_objective_is_no_pass(case: Case) -> Iterator[str]:
     """A run does not pass its objective on waits if every request ended before the first fault."""
-    require(case.seed % 10 == 1)
+    require(case.seed % 10 == 1 and any(item["do"] != "propose" for item in faults_of(case.incident)))
     first_fault = parse_ms(case.incident["timeline"][0]["at"])
     case.incident |= {"clients": [{"propose": {"every": "100ms", "until": ms(first_fault * 0.8)}, "timeout": "200ms"}],
                       "objectives": {"client.wait_ms": "<= 60s"}}
