@@ -32,7 +32,7 @@ tells "a node that panics later was simply down while it restarted" "n2 was down
 
 expect "a leader stops committing while both nodes have slow disks" 0 \
     "$program" explain -v tests/cli/schedules/slow-disks-idle-follower.json --runs 1 --jobs 1
-holds "  and a follower without a pending write is not said to wait for its disk" says "n2 stopped committing although it was still the leader."
+holds "  and a follower without a pending write is not said to wait for its disk" says "At 6.873 s a disk write on n2 took"
 
 plan names '{"duration": "10s", "cluster": {"nodes": ["storage-server-alpha", "storage-server-beta", "storage-server-gamma"]},
  "timeline": [{"at": "5s", "do": "crash", "node": "leader"}]}'

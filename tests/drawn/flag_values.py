@@ -77,7 +77,7 @@ class Case:
             "--storage KIND": ["persistent", "ephemeral"], "--together N": [1, 2],
             "--accept-change NAME": ["force-new-cluster"], "--also-for FILE": ["../shared/etcd.yaml"],
             "--format NAME": ["text", "json", "json", *FORMATS.get(self.command, [])],
-            "--jobs N": [2, 3] if "--jobs" in self.tested_flags else [1], "--junit FILE": ["junit.xml"],
+            "--jobs N": [2, 3] if "--jobs" in self.tested_flags else [1], "--junit FILE": ["junit.xml"], "--changes-since DIR": ["."],
             "--matrix PATH=VALUES": ["network.loss=0%,100%", "network.rtt=1ms,90ms", "disk.fsync=1ms,2s", "strict=true,false"],
             "--max-events N": [1, 200, 3000, EVENTS] if "--max-events" in self.tested_flags else [EVENTS],
             "--metric NAME": ["failover_ms", "campaigns", "outage.total_ms"],
