@@ -44,6 +44,10 @@ add "  in any spelling, and despite a claim" 1 "persistence: {storage: \"0\"}, $
 add "claims that replace the data's claim fail" 1 "$(claim logs)" "${disks[@]}"
 add "an emptyDir on the data directory fails" 1 "$(pod 'volumes: [{name: fast, emptyDir: {}}],
     containers: [{name: rabbitmq, volumeMounts: [{name: fast, mountPath: /var/lib/rabbitmq/mnesia/}]}]')" "${disks[@]}"
+rabbits "replicas: 3, persistence: {storage: 0Gi},
+    $(pod 'volumes: [{name: persistence, persistentVolumeClaim: {claimName: jobs}}]')" >claimed.yaml
+expect "a storage of 0 loses nothing if the pods name their own claim" 0 \
+    "$program" test --preset rabbitmq --settings claimed.yaml --runs 1
 add "a larger disk passes" 0 'persistence: {storage: 100Gi}' --strict "${disks[@]}"
 add "  as does half a gigabyte" 0 'persistence: {storage: 0.5Gi}' --strict "${disks[@]}"
 add "the operator's claim may be written out" 0 "$(claim persistence)" --strict "${disks[@]}"

@@ -93,6 +93,9 @@ for command in "test --strict" "baseline check"; do
     check_exit_status "$command: a gain from a timeout that is not advised passes" 0 "${words[@]}" "$folder/unmeasured.json" --set $gain
     holds "  with a warning, and without that advice" eval 'judged WARN && lacks "$keep"'
 done
+check_exit_status "a gain that misses a check of the sweep fails" 1 test "$fast" --set $gain \
+    --set 'sweep={"seeds": "1..40", "expect": {"failover.total_ms.p50": "< 1ms"}}'
+holds "  without that advice" lacks "$keep"
 plan plain '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'
 check_exit_status "a gain in one of two scenarios passes" 0 test "$fast" "$folder/plain.json" --set $gain --summary "$folder/gain.md"
 holds "  and the summary's verdict has the advice" grep -q "PASS.*fast improved, so $keep" "$folder/gain.md"
