@@ -72,8 +72,8 @@ plan late '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
     "timeline": [{"at": "2s", "do": "heartbeat-stop", "node": "leader", "for": "4s"},
                  {"at": "4300ms", "do": "isolate", "node": "leader", "for": "800ms"}]}'
 "$program" run "$folder/late.json" --seed 1 --format json >"$folder/out"
-holds "a decision that is committed after an outage does not count that outage again" \
-    json_has '[.partitions.episodes[] | select(.cause != "start") | [.outcome, .at_ms]] == [["resumed", 4300], ["elected", 5100]]'
+holds "a decision that is committed after an outage continues that outage" \
+    json_has '[.partitions.episodes[] | select(.cause != "start") | [.outcome, .at_ms]] == [["elected", 4300]]'
 
 # ---- the offsets topic, which b2 leads ----
 
