@@ -70,10 +70,18 @@ class Flow:
     partition: str | None
     has_replies: bool
     requests: list[Request] = field(default_factory=list)
+    withdrawn: list[Request] = field(default_factory=list)  # The default client sent these to a node that did not run.
     stops: float = inf  # This is the client's `until`.
 
     def __str__(self) -> str:
         return f"client {self.client} ({self.kind}{f' {self.partition}' if self.partition else ''})"
+
+    def ends_pause(self, request: Request, since: float, pause: Span) -> bool:
+        """Idle time "is the pause before the request that ends the wait". The default client may have had none: an earlier
+        command was still under way, or a later one was committed at the same time."""
+        return self.has_replies or request.sent == pause.end and not any(
+            one.ok and one is not request and (since <= one.sent < request.sent or one.ended == request.ended)
+            for one in self.requests + self.withdrawn)
 
     def waits(self, end: float) -> Iterator[Wait]:
         """A wait "starts when a client sends a request, and ends when that request or another one succeeds". A partition's
@@ -88,7 +96,7 @@ class Flow:
                 pause = Span(last, now)
                 idle = pause.within(Span(min(now, request.led_since)))
             if ends and request.ok and since < inf:
-                yield Wait(Span(since, now), pause, idle)
+                yield Wait(Span(since, now), pause, idle if idle == NEVER or self.ends_pause(request, since, pause) else NEVER)
             pending, last = pending + (-1 if ends else 1), now
             if not ends:
                 since = min(since, now)
@@ -264,6 +272,7 @@ class Reader:
         flow, request = self.requests["command", record["command"]]
         if self.leader:
             flow.requests[:] = [one for one in flow.requests if one is not request]
+            flow.withdrawn.append(request)
 
     def committed(self, record: Json) -> None:
         for command in record["commands"]:
