@@ -78,6 +78,7 @@ def judge_survival(twins: Twins) -> Answer:
                 if row["cause"] != "start" and row_length_ms(row) > FLOOR_MS
                 and (row["subject"] != "client" or row_end_ms(row) == math.inf)))
     hastened = [repair for repair in repairs if (repair.twin_end_ms or 0) > repair.outage["end_ms"] + expiry_ms(twins.scenario)]
+    hastened = hastened or needed([rescue for repair in repairs for rescue in twins.rescues(repair.outage, expiry_ms(twins.scenario))])
     return Answer(RIGHT_FAILURE, hastened) if hastened else Answer(FALSE_FAILURE, repairs)
 
 
@@ -119,7 +120,8 @@ def violations(case: Case, answer: Answer) -> Iterator[str]:
 @law(RIGHT_PASS, RIGHT_FAILURE)
 def survival_matches_twin(case: Case) -> Iterator[str]:
     """A run has the harm `not-survived` if an outage needed a repair. It lacks the harm if each of its outages would have
-    ended anyway, at most the election and session timeouts later. The manual allows these passes:
+    ended anyway, at most the election and session timeouts later, and without a further fault that took down a stuck
+    leader. The manual allows these passes:
 
     - reports/methods.md: "There is no working quorum, or too few replicas, for 2 s." Shorter outages pass.
     - reports/methods.md: "Nobody tries to replace a stuck node, although the election and session timeouts have expired."
