@@ -3,8 +3,8 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from laws.case import Case, require
-from laws.reading import (ROUNDING_MS, figure, leader_outages, lists_all_outages, partition_episodes, partition_outages,
-                          row_end_ms, run_length_ms)
+from laws.reading import (ORDINARY_REQUEST_MS, ROUNDING_MS, figure, leader_outages, lists_all_outages, partition_episodes,
+                          partition_outages, row_end_ms, run_length_ms)
 from laws.runner import law
 from laws.writes import writable_until_ms
 from scenario_facts import parse_ms, workloads
@@ -73,10 +73,13 @@ def outages_do_not_overlap(case: Case) -> Iterator[str]:
 
 @law()
 def cause_comes_first(case: Case) -> Iterator[str]:
-    """An outage that begins before the first fault is `unplanned`."""
+    """An outage that begins before the first fault is `unplanned`, unless the fault held up a commit that was under way.
+    reports/methods.md: "A stall is an outage from the start of the wait."
+    """
     first_fault = parse_ms(case.incident["timeline"][0]["at"])
     for outage in leader_outages(case.result()):
-        if outage.start_ms < first_fault - ROUNDING_MS and outage.cause != "unplanned":
+        may_stall = not outage.name and outage.cause in ("link", "disk", "pause")
+        if outage.start_ms < first_fault - (ORDINARY_REQUEST_MS if may_stall else ROUNDING_MS) and outage.cause != "unplanned":
             yield f"{outage} begins before the first fault, at {first_fault} ms"
 
 
