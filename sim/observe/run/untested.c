@@ -119,8 +119,8 @@ void missed_faults_add_planned(struct missed_faults *faults, const struct scenar
 static uint32_t roles_measured_by(const struct scenario *scenario, const struct metric *metric)
 {
     static const char *const names[CLIENT_ROLES] = {
-        [ROLE_WRITER] = "client.outage_ms command.latency_ms command.refused command.unknown "
-                        "commit_gap_ms produce.latency* produce.stall* produce.unknown",
+        [ROLE_WRITER] = ("client.outage_ms command.latency_ms command.refused command.unknown "
+                         "commit_gap_ms produce.latency* produce.stall* produce.unknown"),
         [ROLE_READER] = "read.latency_ms read.slowest_ms read.refused read.unknown",
         [ROLE_CONSUMER] = "consume.*"};
     for (enum client_role role = 0; role < CLIENT_ROLES; role++)
