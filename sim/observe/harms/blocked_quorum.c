@@ -129,9 +129,9 @@ static struct moment moment_of_recovery(const struct cluster_state *cluster, uin
 uint64_t blocked_quorum_ns(const struct cluster_state *cluster, struct interval outage)
 {
     const struct fault_query impairs = {.during = timespan(outage.from_ns, outage.to_ns),
-                                        .effects = EFFECTS_SLOWING | EFFECTS_ON_WRITES |
-                                                   EFFECT(CHANGES_CLOCK) | EFFECT(BLOCKS_DIALS) |
-                                                   EFFECT(FLAPS_LINKS)};
+                                        .effects = EFFECTS_SLOWING | EFFECT(HANGS_WRITES) |
+                                                   EFFECT(FAILS_WRITES) | EFFECT(CHANGES_CLOCK) |
+                                                   EFFECT(BLOCKS_DIALS) | EFFECT(FLAPS_LINKS)};
     if (outage.from_ns >= outage.to_ns || !fault_find(cluster, impairs))
         return 0;
     struct moment moment = moment_of_recovery(cluster, outage.to_ns);
