@@ -1,4 +1,4 @@
-/* The constant of TCP that the network and Kafka's clients share. */
+/* The constants of TCP that the network and Kafka's clients share. */
 #ifndef SIM_CLUSTER_RETRANSMISSION_H
 #define SIM_CLUSTER_RETRANSMISSION_H
 
@@ -6,5 +6,7 @@
 
 /* The shortest wait for a retransmission: Linux's tcp_rto_min_us. */
 #define RTO_MIN_NS (200 * NS_PER_MS)
+/* The longest: Linux's TCP_RTO_MAX. */
+#define RTO_MAX_NS (120 * NS_PER_S)
 
 #endif

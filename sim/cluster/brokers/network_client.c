@@ -4,9 +4,8 @@
 #include "sim/cluster/world/node.h"
 
 #define BACKOFF_MAX_NS NS_PER_S
-#define REBOOTSTRAP_NS (300 * NS_PER_S)    /* metadata.recovery.rebootstrap.trigger.ms */
-#define METADATA_AGE_NS (300 * NS_PER_S)   /* metadata.max.age.ms */
-#define RETRANSMIT_MAX_NS (120 * NS_PER_S) /* Linux: TCP_RTO_MAX */
+#define REBOOTSTRAP_NS (300 * NS_PER_S)  /* metadata.recovery.rebootstrap.trigger.ms */
+#define METADATA_AGE_NS (300 * NS_PER_S) /* metadata.max.age.ms */
 
 void network_client_open(struct world *world, struct network_client *client, uint32_t number,
                          const struct client_hooks *hooks)
@@ -86,8 +85,7 @@ void link_send(struct world *world, struct client_message *message, uint64_t bit
     struct event lost = message->fails;
     lost.input = ANSWER_LOST;
     queue_push(&world->queue,
-               world->state.now_ns + exponential_backoff_ns(RTO_MIN_NS, losses, RETRANSMIT_MAX_NS),
-               lost);
+               world->state.now_ns + exponential_backoff_ns(RTO_MIN_NS, losses, RTO_MAX_NS), lost);
 }
 
 void link_dial(const struct world *world, struct network_client *client, uint32_t broker)

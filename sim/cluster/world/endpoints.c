@@ -27,9 +27,7 @@ void endpoints_open(struct world *world)
         world->endpoints[i] = (struct endpoint){0};
 }
 
-/* Returns true if the node's machine would answer a packet from the client, if only with a reset.
- */
-static bool machine_answers(const struct world *world, const struct client_plan *plan, uint32_t id)
+bool machine_answers_client(const struct world *world, const struct client_plan *plan, uint32_t id)
 {
     bool linked = !plan->placed;
     for (uint32_t near = 0; !linked && (near = raft_set_next(&plan->near, near));)
@@ -45,7 +43,7 @@ static uint64_t next_dial_ns(struct world *world, uint32_t number, uint32_t id)
     const struct node *node = &world->nodes[id];
     struct endpoint *endpoint = endpoint_at(world, number, id);
     uint64_t now_ns = world->state.now_ns;
-    bool answers = machine_answers(world, plan, id), accepts = node_takes_clients(node);
+    bool answers = machine_answers_client(world, plan, id), accepts = node_takes_clients(node);
     if (!plan->reconnect_ns)
         return answers && !accepts ? now_ns : 0;
     if (!endpoint->dial_ns && answers && !accepts) {

@@ -8,6 +8,9 @@
 
 /* Resets all clients' connections for a new run. */
 void endpoints_open(struct world *world);
+/* Returns true if the node's machine would answer a packet from the client, if only with a reset.
+ */
+bool machine_answers_client(const struct world *world, const struct client_plan *plan, uint32_t id);
 
 struct chosen_node {
     uint32_t id;

@@ -53,7 +53,7 @@ struct client_message {
 };
 /* A client without a place is beside every node, and no link loses its messages. Otherwise the
  * message takes a link of a node that the client is beside, and meets what is done to that link.
- * `bits` draw the latency. Returns false if the message is lost at once. */
+ * `bits` draw the latency. Returns false if a link loses the message at once. */
 bool net_client(struct world *world, const struct client_message *message, uint64_t bits);
 void net_lose_client(struct world *world, const struct client_message *message,
                      enum loss_reason reason);

@@ -42,6 +42,7 @@ enum event_kind {
     EVENT_LOCK,      /* the timer `number` of the node's lock (sim/cluster/world/lock.h) */
     EVENT_HEALTH,    /* is the cluster healthy? (sim/cluster/world/roll.h) */
     EVENT_SUPERVISOR, /* restarts a process that exited; number: node.panics at that exit */
+    EVENT_RETRANSMIT, /* client `number` retransmits to a machine that lost power (silence.h) */
 };
 
 struct event {

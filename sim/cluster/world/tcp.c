@@ -7,7 +7,6 @@
 
 /* These are Linux's defaults. Each comment gives the name in include/net/tcp.h or sysctl
  * net.ipv4. */
-#define RTO_MAX_NS (120 * NS_PER_S)  /* TCP_RTO_MAX */
 #define SYN_TIMEOUT_NS NS_PER_S      /* TCP_TIMEOUT_INIT */
 #define PROBE_MIN_NS (2 * NS_PER_MS) /* TCP_TIMEOUT_MIN_US */
 #define JIFFY_NS (4 * NS_PER_MS)     /* CONFIG_HZ = 250: timeouts are rounded up to it */

@@ -178,7 +178,7 @@ struct client {
     uint64_t rotations[2]; /* with "ask": "any", its next turn for each enum call_kind */
     uint32_t believed;     /* whom it thinks is the leader, or whom it asks; 0: nobody */
     bool placed;           /* its plan names nodes that it is near */
-    bool connects;         /* over TCP, and it listens for answers */
+    bool connects;         /* it waits for answers, and so has connections */
 };
 
 /* See sim/cluster/world/bandwidth.h. */
@@ -248,6 +248,7 @@ struct world {
     uint32_t client_room;
     struct endpoint *endpoints; /* see endpoints.h */
     size_t endpoint_room;
+    struct stalled_connection *stalled_connections; /* a list; see silence.h */
     const struct broker_hooks *broker_hooks;
     const struct processes *processes; /* NULL: the nodes are simulated */
     struct stream stream;
