@@ -255,6 +255,7 @@ static void *open(void *memory, const struct raft_config *config,
     must(config->id > 0 && config->id <= RAFT_NODES_MAX);
     core->id = config->id;
     core->options = config->options;
+    core->appends = batch_rule_of(config);
     core->removed_at = config->removed_at;
     core->base = core->members = *config->members;
     timer_open(core, config->tick_phase_ns);

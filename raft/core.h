@@ -11,10 +11,11 @@
  *   read.c         reads that need no entry of their own
  *   peers.c        who takes part, and what is known of each
  *   configure.c    that changes (thesis chapter 4)
- *   log.c, ledger.c, progress.c, quorum.c, membership.c   know nothing of this file */
+ *   batch.h, log.c, ledger.c, progress.c, quorum.c, membership.c   know nothing of this file */
 #ifndef RAFT_CORE_H
 #define RAFT_CORE_H
 
+#include "raft/batch.h"
 #include "raft/log.h"
 #include "raft/membership.h"
 #include "raft/progress.h"
@@ -118,6 +119,7 @@ struct core {
     size_t read_room;
     uint32_t peer_count, peer_room, slot_count, slot_room, voter_count;
     struct raft_options options;
+    struct batch_rule appends;
     struct raft_members base, members; /* as of the entry before the log's first; in force */
     uint64_t base_from;                /* index of the entry that `base` comes from; 0: of open() */
     struct raft_snapshot snapshot;     /* the one that this step took in */

@@ -34,12 +34,7 @@ static bool is_full(const struct core *core, const struct peer *peer)
  * ones, so that a follower which lost the others is heard of again. */
 static uint64_t sendable(const struct core *core, const struct peer *peer)
 {
-    uint64_t most = core->options.entries_max;
-    if (is_full(core, peer))
-        return 0;
-    must(peer->next <= core->log.last + 1);
-    uint64_t count = core->log.last + 1 - peer->next;
-    return most && count > most ? most : count;
+    return is_full(core, peer) ? 0 : batch_count(&core->appends, &core->log, peer->next);
 }
 
 static bool is_paused(const struct core *core, const struct peer *peer)

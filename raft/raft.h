@@ -371,6 +371,18 @@ struct raft_range raft_newer_log_timeout(const struct raft_options *options);
  * raft_longest_wait and all the timeouts above. */
 uint64_t raft_longest_timeout(const struct raft_options *options);
 
+/* The most that one append carries; 0: no limit. `bytes` counts only commands, and an append has at
+ * least one entry however large it is. */
+struct raft_append_limit {
+    uint64_t bytes, entries;
+};
+
+/* Entries hold only the ids of commands, so the host supplies their sizes. */
+struct raft_sizes {
+    uint64_t (*bytes_of)(const void *host, uint64_t id); /* 0 for an entry without a size */
+    const void *host;
+};
+
 struct raft_config {
     uint32_t id;
     uint32_t nodes;         /* ids 1 .. nodes exist, whether or not they take part */
@@ -387,6 +399,8 @@ struct raft_config {
      * one's index it keeps when it compacts. */
     uint64_t snapshot_bytes, snapshot_keep;
     uint64_t snapshot_every; /* for a library, which makes its own snapshots; 0: not set */
+    struct raft_append_limit append_limit; /* for a node without options.entries_max */
+    struct raft_sizes sizes;               /* required if append_limit has bytes */
 };
 
 #define RAFT_INPUTS(X)                                                                             \

@@ -240,6 +240,7 @@ static void *open_backend(void *memory, const struct raft_config *config,
     memset(kraft, 0, offsetof(struct kraft, log));
     kraft->id = config->id;
     kraft->options = config->options;
+    kraft->appends = batch_rule_of(config);
     kraft->release = kraft_release_of(config->options.protocol);
     kraft->base = *config->members;
     kraft->voter_count = 0;

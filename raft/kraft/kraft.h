@@ -15,6 +15,7 @@
 #ifndef RAFT_KRAFT_KRAFT_H
 #define RAFT_KRAFT_KRAFT_H
 
+#include "raft/batch.h"
 #include "raft/defaults.h"
 #include "raft/log.h"
 #include "raft/membership.h"
@@ -173,6 +174,7 @@ struct kraft {
     size_t batch_room, parked_room, voter_room;
     uint32_t voter_count;
     struct raft_options options;
+    struct batch_rule appends;
     struct raft_members base, members; /* the members at the start and at the end of the log */
     struct raft_snapshot restored;
 };

@@ -45,9 +45,7 @@ static struct raft_message *new_fetch_reply(struct kraft *kraft, const struct kr
 /* Answers a fetch with the records after its position, if any, and the current high watermark. */
 static void send_records(struct kraft *kraft, const struct kraft_parked *fetch)
 {
-    uint64_t count = kraft->log.last - fetch->index;
-    if (kraft->options.entries_max)
-        count = kraft_min(count, kraft->options.entries_max);
+    uint64_t count = batch_count(&kraft->appends, &kraft->log, fetch->index + 1);
     struct raft_message *reply = new_fetch_reply(kraft, fetch, (uint32_t)count);
     reply->commit = high_watermark(kraft);
     log_copy(&kraft->log, fetch->index + 1, count,

@@ -1,5 +1,6 @@
 #include "sim/cli/catalogue.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -249,6 +250,26 @@ static struct strs checked_settings(const char *preset)
     return lines;
 }
 
+static const char *describe_bytes(uint64_t bytes)
+{
+    if (bytes % (1 << 20) == 0)
+        return str("%" PRIu64 " MiB", bytes >> 20);
+    return bytes % (1 << 10) == 0 ? str("%" PRIu64 " KiB", bytes >> 10)
+                                  : str("%" PRIu64 " bytes", bytes);
+}
+
+/* "at most 256 KiB and 512 entries (maxBatch ..)", or NULL for a preset without an APPENDS row. */
+static const char *describe_appends(const char *preset)
+{
+    const struct preset_appends *row = preset_appends_of(preset);
+    if (!row)
+        return NULL;
+    struct strs limits = STRS(IF(row->limit.bytes, "%s", describe_bytes(row->limit.bytes)),
+                              IF(row->limit.entries, "%" PRIu64 " entries", row->limit.entries));
+    return str("at most %s (%s)", strs_join(limits, " and "),
+               row->source ? row->source : "assumed, not read from the system's source");
+}
+
 /* "alias" is the last of a preset's aliases. */
 static void add_aliases(cJSON *row, const char *preset)
 {
@@ -277,6 +298,7 @@ static cJSON *preset_row(size_t index)
                     KEY("its_times", if_any(time_lines(times))),
                     KEY("times_measured_on", if_text(times->measured)),
                     KEY("source", if_text(preset->source)),
+                    KEY("one_append", if_text(describe_appends(preset->name))),
                     KEY("settings_checked_in", if_any(checked_settings(preset->name))),
                     KEY("connections", style->name), KEY("over_tcp", style->help),
                     KEY("channels", channels_of(style->channels, STYLE_CHANNELS_MAX)));

@@ -1,5 +1,6 @@
 /* Reads the scenario key "network.connections". That key and the preset decide which TCP
  * connections carry each kind of message. */
+#include "sim/scenario/append_limit.h"
 #include "sim/scenario/read.h"
 
 /* Holds the values of the keys in "network.connections". */
@@ -107,25 +108,6 @@ static void add_channel(struct connections *connections, struct channel_rule rul
     connections->channels[connections->count++] = rule;
 }
 
-uint64_t append_entries_max(const struct scenario *scenario)
-{
-    const struct connection_style *style = scenario->connections.style;
-    if (!style || !scenario->command_bytes_max)
-        return 0;
-    return style->append_bytes ? max_u64(style->append_bytes / scenario->command_bytes_max, 1)
-                               : style->append_entries;
-}
-
-/* Limits the entries per append message on each node that has no limit of its own. Otherwise an
- * append with many large commands could take longer to send than any timeout. */
-static void set_default_append_limit(struct scenario *scenario)
-{
-    uint64_t entries = append_entries_max(scenario);
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (!scenario->nodes[id].options.entries_max)
-            scenario->nodes[id].options.entries_max = entries;
-}
-
 /* Takes the set of message kinds that a channel carries, and returns the set for KRaft. KRaft's
  * followers pull snapshots over the channel that carries their fetches. So SNAPSHOT_REPLY travels
  * with fetch requests, SNAPSHOT travels with fetch replies, and no other channel carries either. */
@@ -172,6 +154,5 @@ void connections_build_channels(struct scenario *scenario)
         if (scenario->command_bytes_max ||
             connections->channels[connections->channel_of[kind]].mode == CHANNEL_CALLS)
             connections->may_wait |= UINT64_C(1) << kind;
-    if (scenario->command_bytes_max)
-        set_default_append_limit(scenario);
+    append_limit_apply_connections(scenario);
 }

@@ -73,7 +73,7 @@ struct connection_style {
      * `affected_presets` lists the presets that cover them. Otherwise both are NULL. Reports for
      * these presets may warn that those releases take longer to reconnect. */
     const char *versions, *affected_presets;
-    uint64_t append_bytes, append_entries; /* limits per append message, or 0 for none */
+    const char *appends_like; /* the system whose APPENDS row limits all nodes, or NULL */
     struct channel_rule channels[STYLE_CHANNELS_MAX + 1];
 };
 

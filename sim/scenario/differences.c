@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/str.h"
+#include "sim/scenario/append_limit.h"
 #include "sim/scenario/read.h"
 #include "sim/scenario/system_rows.h"
 
@@ -199,6 +200,17 @@ static bool have_same_node_options(const struct node_plan *a, const struct node_
            SAME(tick_phase_ns);
 }
 
+static bool have_same_append_limit(const struct scenario *first, const struct scenario *second,
+                                   uint32_t id)
+{
+    const struct node_plan *one = &first->nodes[id], *other = &second->nodes[id];
+    const struct raft_append_limit a = append_limit_of_node(first, &one->options, &one->host);
+    const struct raft_append_limit b = append_limit_of_node(second, &other->options, &other->host);
+    /* Adding a size changes the load, not a setting. */
+    bool both_have_sizes = first->command_bytes_max && second->command_bytes_max;
+    return !both_have_sizes || (a.bytes == b.bytes && a.entries == b.entries);
+}
+
 static bool have_same_elector_options(const struct elector_options *a,
                                       const struct elector_options *b)
 {
@@ -219,7 +231,8 @@ bool scenarios_have_same_settings(const struct scenario *first, const struct sce
                 first->layout.topic_count == second->layout.topic_count &&
                 have_same_elector_options(&first->elector_options, &second->elector_options);
     for (uint32_t id = 1; same && id <= first->node_count; id++)
-        same = have_same_node_options(&first->nodes[id], &second->nodes[id]);
+        same = have_same_node_options(&first->nodes[id], &second->nodes[id]) &&
+               have_same_append_limit(first, second, id);
     for (uint32_t i = 0; same && i < first->layout.topic_count; i++)
         same = have_same_topic_options(&first->topics[i], &second->topics[i]);
     return same;

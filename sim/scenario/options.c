@@ -424,7 +424,9 @@ static const struct option options_table[] = {
           "maximum number of unacknowledged appends per follower; 0 means no limit",
           .field.exercise = &backlog, NOT_IN_KRAFT(NULL)),
     LIMIT("max_entries", INFLIGHT_MAX, MEMBER(raft.entries_max),
-          "maximum number of entries per append; 0 means no limit", .field.exercise = &backlog),
+          "maximum number of entries per append, in place of the preset's limit; 0 means no limit "
+          "except that of the connection model",
+          .field.exercise = &backlog),
     SPECIAL("tick_phase", APPLY(apply_tick_phase),
             "offset of the node's ticks within the tick interval, as a duration or \"random\"",
             NOT_IN_KRAFT(has_ticks)),
@@ -708,10 +710,19 @@ static void drop_timers(struct node_options *options)
     raft->candidate_min = raft->candidate_max = raft->grain = raft->quorum_timeout = 0;
 }
 
+static bool sets_member(const struct option *option, size_t offset)
+{
+    return !option->target.apply && option->target.offset == offset;
+}
+
 void options_apply(struct node_options *options, const struct option_changes *changes)
 {
-    if (changes->preset)
+    if (changes->preset) {
+        const struct preset_appends *appends = preset_appends_of(changes->preset->name);
         *options = (struct node_options){0};
+        if (appends)
+            options->host.append_limit = appends->limit;
+    }
     bool in_ticks = options->raft.tick_ns > 0;
     for (uint32_t i = 0; i < changes->count; i++) {
         const struct option *option = option_of(&changes->items[i]);
@@ -720,9 +731,10 @@ void options_apply(struct node_options *options, const struct option_changes *ch
             in_ticks = !in_ticks;
         }
         apply(option, options, &changes->items[i]);
-        if (!option->target.apply &&
-            option->target.offset == offsetof(struct node_options, host.skip_first_ticks))
+        if (sets_member(option, offsetof(struct node_options, host.skip_first_ticks)))
             options->host.skip_is_explicit = i >= changes->preset_count;
+        if (sets_member(option, offsetof(struct node_options, raft.entries_max)))
+            options->host.append_limit = (struct raft_append_limit){0};
         size_t index = (size_t)(option - options_table);
         if (i >= changes->preset_count)
             options->host.explicit_options[index / 64] |= UINT64_C(1) << index % 64;
@@ -733,6 +745,8 @@ void options_fit_backend(struct node_options *options, const struct raft_backend
 {
     if (backend->context && !options->host.skip_is_explicit)
         options->host.skip_first_ticks = false;
+    if (backend->context)
+        options->host.append_limit = (struct raft_append_limit){0};
     if (!backend->declared.heartbeat_ns)
         return;
     drop_timers(options);

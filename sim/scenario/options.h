@@ -82,6 +82,7 @@ struct host_options {
     bool applies_between_writes; /* a leader applies nothing while it writes its log */
     uint64_t batch_interval_ns;  /* between the commits of its database; 0: it has none */
     bool restore_blocks; /* a follower acknowledges a snapshot only when it has restored it */
+    struct raft_append_limit append_limit; /* its preset's; {0} once max_entries is set */
     uint64_t explicit_options[2]; /* those that the scenario set, not its preset; a bit per index */
 };
 
@@ -182,7 +183,8 @@ const char *ignored_options_text(const struct ignored_options *ignored, const ch
 void options_apply(struct node_options *options, const struct option_changes *changes);
 
 /* Turns off a preset's skip_first_ticks for a user's library or program, whose clock would jump.
- * Replaces the timers if the library declares its own. Call it after options_apply. */
+ * Drops the preset's limit on appends, because a library has its own. Replaces the timers if the
+ * library declares its own. Call it after options_apply. */
 void options_fit_backend(struct node_options *options, const struct raft_backend *backend);
 /* Returns true if a library's declared timeouts leave this option without effect. */
 bool option_yields_to_declared_timeouts(size_t index);

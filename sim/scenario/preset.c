@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/defaults.h"
+
 static const struct preset presets[] = {
 #define PRESET(...) {.name = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
@@ -39,6 +41,11 @@ static const struct preset_host hosts[] = {
 
 static const struct preset_times times[] = {
 #define TIMES(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+static const struct preset_appends appends[] = {
+#define APPENDS(...) {.systems = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
 };
 
@@ -139,6 +146,11 @@ const struct preset_times *preset_times_of(const char *preset)
         if (preset_is_of(times[i].systems, preset))
             return &times[i];
     return &none;
+}
+
+const struct preset_appends *preset_appends_of(const char *preset)
+{
+    return preset_row_in(appends, preset, INHERITS_BEHAVIOUR);
 }
 
 const struct preset_gap *preset_gap_of(const char *preset)

@@ -3,6 +3,7 @@
 #ifndef SIM_SCENARIO_PRESET_H
 #define SIM_SCENARIO_PRESET_H
 
+#include "raft/raft.h"
 #include "sim/base/str.h"
 #include "sim/base/suggest.h"
 
@@ -32,6 +33,13 @@ struct preset_times {
     const char *systems;
     const char *step, *startup, *shutdown;
     const char *measured; /* on what */
+};
+
+/* How much a system sends in one append, or KRaft in one reply to a fetch. */
+struct preset_appends {
+    const char *systems;
+    struct raft_append_limit limit;
+    const char *source; /* where the limit was read; NULL: it is assumed */
 };
 
 /* What decides how long real outages last, but is not simulated. Smaller differences belong in the
@@ -71,6 +79,8 @@ const char *preset_alias_describe_newer(const struct preset_alias *alias);
 const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous);
 /* Never NULL; `preset` may be. */
 const struct preset_times *preset_times_of(const char *preset);
+/* Returns NULL if the preset has no APPENDS row. */
+const struct preset_appends *preset_appends_of(const char *preset);
 /* Returns NULL if the preset has no GAP row. `preset` may be NULL. */
 const struct preset_gap *preset_gap_of(const char *preset);
 /* Returns NULL if the preset has no GROUPS row. `preset` may be NULL. */

@@ -399,11 +399,6 @@ uint64_t quorum_trip_ns(const struct scenario *scenario, const struct raft_set *
 bool refuse_at(struct error *error, const struct scenario *scenario, const struct place *place,
                const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/* Returns the default limit on log entries per append message, or 0 for no limit. It applies where
- * commands have a size and a node has no max_entries. If the scenario's connections limit bytes,
- * the result is how many of the largest commands fit, and at least 1. */
-uint64_t append_entries_max(const struct scenario *scenario);
-
 static inline bool scenario_has_own_elector(const struct scenario *scenario)
 {
     return scenario->elector && scenario->elector->build;

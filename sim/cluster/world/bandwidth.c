@@ -36,6 +36,17 @@ void set_command_size(struct world *world, uint64_t bytes)
     *size = (uint32_t)bytes;
 }
 
+static uint64_t command_size(const void *host, uint64_t id)
+{
+    const struct packed *sizes = &((const struct world *)host)->bandwidth.command_bytes;
+    return id < sizes->count ? *(const uint32_t *)packed_at(sizes, &size_type, id) : 0;
+}
+
+struct raft_sizes command_sizes(const struct world *world)
+{
+    return (struct raft_sizes){.bytes_of = command_size, .host = world};
+}
+
 uint64_t message_bytes(const struct world *world, const struct raft_message *label)
 {
     /* The commands are looked up in the sender's log, because only the Raft backend can decode the
@@ -49,11 +60,8 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
     const struct node *node = &world->nodes[label->from];
     uint64_t last = min_u64(label->index + label->entry_count, node->state.view->last);
     for (uint64_t index = max_u64(label->index + 1, node->state.view->first); index <= last;
-         index++) {
-        uint64_t id = node_entry(&node->state, index).id;
-        if (id < bandwidth->command_bytes.count)
-            bytes += *(const uint32_t *)packed_at(&bandwidth->command_bytes, &size_type, id);
-    }
+         index++)
+        bytes += command_size(world, node_entry(&node->state, index).id);
     return bytes;
 }
 

@@ -9,6 +9,8 @@ void bandwidth_free(struct world *world);
 
 /* Records the size of the most recently created command. */
 void set_command_size(struct world *world, uint64_t bytes);
+/* Lets a Raft node look up the sizes of commands. */
+struct raft_sizes command_sizes(const struct world *world);
 /* Returns the size of a message that is being sent now, including the commands or snapshot in
  * it. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label);

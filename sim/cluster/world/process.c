@@ -2,6 +2,7 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/cluster/hindrances.h"
+#include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
 #include "sim/cluster/world/clock.h"
@@ -13,6 +14,7 @@
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/snapshot.h"
 #include "sim/cluster/world/transport.h"
+#include "sim/scenario/append_limit.h"
 
 void node_choose_backend(struct node *node, const struct raft_backend *backend)
 {
@@ -100,6 +102,8 @@ static void start(struct world *world, struct node *node)
     node->tick_phase_ns = ticks_from_start(world, node)
                               ? clock_own(world, node) % node->state.options.tick_ns
                               : node_tick_phase(world, node);
+    const struct raft_append_limit append_limit =
+        append_limit_of_node(world->state.scenario, &node->state.options, &node->state.host);
     node->state.raft =
         node->state.backend.open(node->state.raft,
                                  &(struct raft_config){
@@ -113,6 +117,8 @@ static void start(struct world *world, struct node *node)
                                      .snapshot_bytes = node->state.host.snapshot.bytes,
                                      .snapshot_keep = node->state.host.snapshot.keep,
                                      .snapshot_every = node->state.host.snapshot.every,
+                                     .append_limit = append_limit,
+                                     .sizes = command_sizes(world),
                                      .members = host_has(&node->state, HOST_NO_VOTERS)
                                                     ? &nobody
                                                     : disk_members(world, &node->state.disk),

@@ -1,5 +1,6 @@
 #include "sim/live/servers/possible.h"
 
+#include "sim/scenario/append_limit.h"
 #include "sim/scenario/bind.h"
 
 struct node_options server_preset_options(const struct server *server)
