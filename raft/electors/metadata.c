@@ -56,7 +56,7 @@ static uint64_t partition_digest(const struct metadata_partition *is, uint32_t p
 {
     uint64_t epochs = (uint64_t)is->leader_epoch << 32 | is->partition_epoch;
     uint64_t rest = (uint64_t)is->leader << 48 | (uint64_t)is->isr << 32 | (uint64_t)is->elr << 16 |
-                    (uint64_t)is->assigned << 1 | is->recovering;
+                    (uint64_t)is->has_isr << 2 | (uint64_t)is->assigned << 1 | is->recovering;
     uint64_t key = partition | (uint64_t)is->last_leader << 32;
     uint64_t moves =
         (uint64_t)is->replicas << 32 | (uint64_t)is->adding << 16 | (uint64_t)is->reassignment;

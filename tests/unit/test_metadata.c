@@ -275,3 +275,16 @@ TEST(every_rule_set_is_found_by_its_name)
     ck_assert_ptr_eq(elector_find("chronik-2.2.3"), &elector_chronik_2_2_3);
     ck_assert_ptr_null(elector_find("chronik"));
 }
+
+/* A roll's health check scans the ISRs again only if the digest has changed. */
+TEST(the_digest_tells_an_empty_isr_from_one_that_was_never_written)
+{
+    struct metadata unwritten = opened(), empty = opened();
+    apply(&unwritten, (struct metadata_command){.kind = METADATA_ASSIGN});
+    apply(&unwritten, (struct metadata_command){.kind = METADATA_ASSIGN});
+    apply(&empty, (struct metadata_command){.kind = METADATA_ASSIGN});
+    apply(&empty, (struct metadata_command){.kind = METADATA_ISR});
+    ck_assert_uint_ne(unwritten.digest, empty.digest);
+    metadata_close(&unwritten);
+    metadata_close(&empty);
+}

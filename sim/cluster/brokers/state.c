@@ -66,21 +66,31 @@ static bool is_process_unfenced(const struct cluster_state *cluster,
            (!brokers->is_kafka || brokers->items[id].lifecycle.was_unfenced);
 }
 
+static struct raft_set find_brokers_out_of_isr(const struct metadata *metadata)
+{
+    const struct metadata_layout *layout = metadata->layout;
+    struct raft_set found = {0};
+    for (uint32_t partition = 0; partition < layout->partition_count; partition++) {
+        const struct metadata_partition *committed = &metadata->partitions[partition];
+        uint32_t lagging = committed->has_isr ? committed->replicas & ~committed->isr : 0;
+        for (; lagging; lagging &= lagging - 1)
+            raft_set_add(&found,
+                         metadata_replica(layout, partition, (uint32_t)__builtin_ctz(lagging)));
+    }
+    return found;
+}
+
 enum health_status broker_obstacle(const struct cluster_state *cluster, uint32_t id)
 {
-    const struct brokers *brokers = cluster->brokers;
+    struct brokers *brokers = cluster->brokers;
     const struct metadata *metadata = newest_metadata(cluster);
-    const struct replica_list *held = &brokers->items[id].held;
     if (brokers->rules->epochs && !is_process_unfenced(cluster, metadata, id))
         return HEALTH_FENCED;
-    for (size_t i = 0; i < held->count; i++) {
-        const struct metadata_partition *committed =
-            &metadata->partitions[held->items[i]->partition];
-        uint32_t lagging = committed->has_isr ? committed->replicas & ~committed->isr : 0;
-        if (lagging & metadata_at(held->items[i]->position))
-            return HEALTH_OUT_OF_ISR;
+    if (brokers->scanned_digest != metadata->digest) {
+        brokers->scanned_digest = metadata->digest;
+        brokers->out_of_isr = find_brokers_out_of_isr(metadata);
     }
-    return HEALTH_GOOD;
+    return raft_set_has(&brokers->out_of_isr, id) ? HEALTH_OUT_OF_ISR : HEALTH_GOOD;
 }
 
 bool partition_needs_election(const struct cluster_state *cluster, uint32_t partition,

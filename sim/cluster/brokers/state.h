@@ -273,6 +273,11 @@ struct brokers {
     uint32_t *stopped; /* per partition, the number of active faults that stop producing */
     uint16_t woken[RAFT_NODES_MAX]; /* followers whose parked fetches fetch_wake will answer */
     uint32_t woken_count;
+    /* The brokers that are missing from an ISR in the metadata with this digest; empty metadata has
+     * the digest 0. The set depends only on the layout and on fields that the digest covers, so it
+     * stays valid from one broker's copy to another's, and from run to run. */
+    struct raft_set out_of_isr;
+    uint64_t scanned_digest;
 };
 
 /* Returns true if the Raft entry with this id carries a controller's metadata command. Lower ids

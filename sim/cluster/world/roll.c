@@ -332,6 +332,19 @@ bool roll_is_in_progress(const struct world *world)
     return world->roll->expects_recovery || world->state.now_ns < world->roll->latest_end_ns;
 }
 
+struct roll_turns roll_count_turns(const struct world *world)
+{
+    struct roll_turns turns = {0};
+    for (uint32_t i = 0; i < world->state.scenario->item_count; i++) {
+        const struct item *item = &world->state.scenario->items[i];
+        if (item->waits_for_health) {
+            turns.begun += world->item_turns[i];
+            turns.all += (uint32_t)max_u64(item->turns, 1);
+        }
+    }
+    return turns;
+}
+
 void roll_schedule_check(struct world *world)
 {
     world->roll->check_ns = world->state.now_ns + CHECK_INTERVAL_NS;

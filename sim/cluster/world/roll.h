@@ -22,4 +22,10 @@ bool roll_awaits_recovery(const struct world *world);
 /* Returns true while a waiting item has turns left, or the run waits for its last one to end. */
 bool roll_is_in_progress(const struct world *world);
 
+/* The turns of all waiting items together. An item without an "each:" target has one turn. */
+struct roll_turns {
+    uint32_t begun, all;
+};
+struct roll_turns roll_count_turns(const struct world *world);
+
 #endif

@@ -22,6 +22,9 @@ bool run_until(struct run *run, uint64_t at_ns);
 /* Prepares the run and runs it to its end. */
 void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options);
+/* While the run's end can still move, returns what the progress line shows in place of the time
+ * left, such as "turn 37 of 100". Otherwise returns "". */
+struct short_text run_open_ended_stage(const struct run *run);
 /* Finishes the measurements and stores the trace hash. */
 void run_finish(struct run *run);
 
