@@ -11,6 +11,7 @@
 #include "sim/scenario/find.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/show/transport.h"
 
 /* Returns the first few names, such as "n1, n2". */
 static const char *first_names(const struct scenario *scenario, const struct raft_set *nodes)
@@ -379,6 +380,7 @@ static const struct note {
     {"starts-in-older-term", describe_start_in_older_term},
     {"not-in-flavor", describe_what_flavor_lacks},
     {"behaviour-not-known", describe_unknown_behaviours},
+    {"default-transport", default_transport_warning},
     {"not-simulated", describe_preset_gap},
     {"instant-startup", describe_instant_startup},
     {"consumer-bandwidth", describe_consumer_bandwidth},

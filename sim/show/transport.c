@@ -63,14 +63,21 @@ const char *transport_text(const struct scenario *scenario)
 
 /* ---- faults that act differently on TCP than on connectionless messages ---- */
 
-/* Returns "heavy loss" or "a one-way cut" if this packet loss affects TCP differently from
- * connectionless messages, or else NULL. UINT64_MAX means total loss. With up to 10 % loss, real
- * clusters on TCP elect leaders as the connectionless model predicts. */
-static const char *loss_name_if_differs_on_tcp(uint64_t loss, bool both_ways)
+/* Returns a name for this packet loss if it affects TCP differently from connectionless messages,
+ * or else NULL. UINT64_MAX means total loss. With up to 10 % loss, real clusters on TCP elect
+ * leaders as the connectionless model predicts. With topics, any loss differs: a lost fetch or
+ * record waits seconds for a timer, where TCP would soon retransmit it. */
+static const char *loss_name_if_differs_on_tcp(const struct scenario *scenario, uint64_t loss,
+                                               bool both_ways)
 {
+    bool has_topics = scenario->layout.topic_count > 0;
+    if (loss == UINT64_MAX && !both_ways)
+        return "a one-way cut";
     if (loss == UINT64_MAX)
-        return both_ways ? NULL : "a one-way cut";
-    return probability_number(loss) > 0.1 ? "heavy loss" : NULL;
+        return has_topics ? "a network cut" : NULL;
+    if (probability_number(loss) > 0.1)
+        return "heavy loss";
+    return has_topics && loss ? "packet loss" : NULL;
 }
 
 static const void *action_parameter(const struct item *entry, const char *name)
@@ -91,39 +98,44 @@ static bool acts_both_ways(const struct item *entry)
             (!to->count || to->items[0].kind == TARGET_ALL));
 }
 
-/* Returns "heavy loss" or "a one-way cut" if the timeline entry causes one, or else NULL. These two
- * faults affect TCP differently from connectionless messages. */
-static const char *fault_name_if_differs_on_tcp(const struct item *entry)
+/* Returns a name for the timeline entry's fault if it differs on TCP, or else NULL. */
+static const char *fault_name_if_differs_on_tcp(const struct scenario *scenario,
+                                                const struct item *entry)
 {
-    if (action_does(entry->action, EFFECT(PARTITIONS)) &&
-        field_find(entry->action->fields, "one_way"))
-        return loss_name_if_differs_on_tcp(UINT64_MAX,
-                                           !*(const bool *)action_parameter(entry, "one_way"));
-    if (action_does(entry->action, EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS)))
-        return loss_name_if_differs_on_tcp(UINT64_MAX, acts_both_ways(entry));
+    if (action_does(entry->action, EFFECT(PARTITIONS))) {
+        bool is_one_way = field_find(entry->action->fields, "one_way") &&
+                          *(const bool *)action_parameter(entry, "one_way");
+        return loss_name_if_differs_on_tcp(scenario, UINT64_MAX, !is_one_way);
+    }
+    /* TCP's retransmissions back off, so they can miss the moments when a link is up. */
+    if (action_does(entry->action, EFFECT(FLAPS_LINKS)))
+        return "flapping links";
+    if (action_does(entry->action, EFFECT(CUTS_LINKS)))
+        return loss_name_if_differs_on_tcp(scenario, UINT64_MAX, acts_both_ways(entry));
     if (action_does(entry->action, EFFECT(LOSES_PACKETS)))
         return loss_name_if_differs_on_tcp(
-            *(const uint64_t *)action_parameter(entry, "probability"), acts_both_ways(entry));
+            scenario, *(const uint64_t *)action_parameter(entry, "probability"),
+            acts_both_ways(entry));
     return NULL;
 }
 
-/* Returns "heavy loss" or "a one-way cut" if the scenario's faults or links have one, or NULL. */
+/* Returns a name for the first fault or lossy link that differs on TCP, or NULL. */
 static const char *find_fault_that_differs_on_tcp(const struct scenario *scenario)
 {
     const char *fault = NULL;
     for (uint32_t i = 0; !fault && i < scenario->item_count; i++)
-        fault = fault_name_if_differs_on_tcp(&scenario->items[i]);
+        fault = fault_name_if_differs_on_tcp(scenario, &scenario->items[i]);
     for (uint32_t a = 1; a <= scenario->node_count; a++)
         for (uint32_t b = 1; !fault && b <= scenario->node_count; b++)
             if (a != b)
                 fault =
-                    loss_name_if_differs_on_tcp(link_class_of(scenario, a, b)->loss,
+                    loss_name_if_differs_on_tcp(scenario, link_class_of(scenario, a, b)->loss,
                                                 link_class_of(scenario, b, a)->loss == UINT64_MAX);
     return fault;
 }
 
-/* Returns true if an action separates nodes or affects some links, or if the scenario has heavy
- * loss or a one-way cut. */
+/* Returns true if an action separates nodes or affects some links, or if the scenario has loss
+ * that differs on TCP. */
 static bool can_stall_connections(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
@@ -132,42 +144,50 @@ static bool can_stall_connections(const struct scenario *scenario)
     return find_fault_that_differs_on_tcp(scenario) != NULL;
 }
 
-/* Returns a warning if some versions of the system reconnect slowly and the scenario can stall
- * connections. */
-static const char *warn_of_slow_reconnects(const struct scenario *scenario, const char *how)
+static bool models_real_system(const struct scenario *scenario)
 {
+    return !scenario->needs_tcp && scenario->preset && strcmp(scenario->preset, "paper") != 0;
+}
+
+const char *default_transport_warning(const struct scenario *scenario)
+{
+    if (scenario->transport_given || !models_real_system(scenario))
+        return "";
+    const char *fault = find_fault_that_differs_on_tcp(scenario);
+    return IF(fault,
+              "Real clusters behave differently under %s. For realistic results, set "
+              "network.transport=tcp.",
+              fault);
+}
+
+const char *slow_reconnect_warning(const struct scenario *scenario, const char *flag)
+{
+    if (!scenario->tcp || scenario->connections.given || !models_real_system(scenario))
+        return "";
     struct strs warnings = {0};
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
         if (style->versions &&
             preset_has_row(style->affected_presets, scenario->preset, INHERITS_BEHAVIOUR) &&
             can_stall_connections(scenario))
-            strs_add(&warnings, str("%s can take much longer to reconnect. To simulate that, %s "
-                                    "network.connections.like=%s",
-                                    style->versions, how, style->name));
+            strs_add(&warnings,
+                     str("%s can take much longer to reconnect. To simulate that, %s "
+                         "network.connections.like=%s",
+                         style->versions, *flag ? str("use %s", flag) : "set", style->name));
     }
     return strs_join(warnings, " ");
 }
 
-const char *transport_warning(const struct scenario *scenario, const char *flag)
+const char *transport_caveat(const struct scenario *scenario)
 {
-    if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
-        return "";
-    const char *how = *flag ? str("use %s", flag) : "set";
-    const char *fault = scenario->transport_given ? NULL : find_fault_that_differs_on_tcp(scenario);
-    return SENTENCES(IF(fault,
-                        "Real clusters behave differently under %s. For realistic results, %s "
-                        "network.transport=tcp",
-                        fault, how),
-                     scenario->tcp && !scenario->connections.given
-                         ? warn_of_slow_reconnects(scenario, how)
-                         : "");
+    return SENTENCES(default_transport_warning(scenario),
+                     slow_reconnect_warning(scenario, "--set"));
 }
 
-void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
-                             struct doc *doc)
+void print_slow_reconnect_warning(const struct scenario *scenario, const char *label, size_t column,
+                                  struct doc *doc)
 {
-    DOC_SAY(doc, transport_warning(scenario, TERMINAL_HINT("--set")), .label = label,
+    DOC_SAY(doc, slow_reconnect_warning(scenario, TERMINAL_HINT("--set")), .label = label,
             .indent = column);
 }
 

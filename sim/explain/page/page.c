@@ -139,9 +139,8 @@ static void opening(const struct explain *explain, const struct advice *advice)
     paragraph(explain, summary_text(explain));
     paragraph(explain, settings_caveat(page->scenario));
     paragraph(explain, system_start_warning(page->scenario));
-    /* With TCP, the warning only lists versions that reconnect more slowly. */
-    if (!is_brief(explain) || !page->scenario->tcp)
-        print_transport_warning(page->scenario, "\n", 2, page->doc);
+    if (!is_brief(explain))
+        print_slow_reconnect_warning(page->scenario, "\n", 2, page->doc);
 }
 
 static void timeline_section(const struct explain *explain, const struct told_partition *told)

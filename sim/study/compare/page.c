@@ -91,15 +91,7 @@ const char *compare_warnings(const struct compare_report *report)
 
 const char *compare_caveat(const struct compare_report *report)
 {
-    const char *transport = "", *flag = report->judged ? "--both" : "--set";
-    bool has_tcp = false;
-    for (uint32_t i = 0; i < report->runs->side_count; i++) {
-        has_tcp = has_tcp || report->variants[i].scenario.tcp;
-        if (!*transport)
-            transport = transport_warning(&report->variants[i].scenario, flag);
-    }
-    return SENTENCES(compare_warnings(report), early_stop_warning(&report->variants[0].scenario),
-                     has_tcp ? "" : transport);
+    return SENTENCES(compare_warnings(report), early_stop_warning(&report->variants[0].scenario));
 }
 
 void print_other_changes(const char *others, struct doc *doc)

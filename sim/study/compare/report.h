@@ -96,8 +96,7 @@ const char *side_id(const struct compare_report *report, uint32_t side);
 struct short_text side_name(const struct compare_report *report, uint32_t side);
 /* Returns the mean number of leader changes per run; with topics, those of the partitions. */
 double side_leader_changes(const struct compare_report *report, uint32_t side);
-/* The sides under which the system would not start; then the first transport_warning
- * of a side, unless another side runs over TCP. */
+/* Returns compare_warnings, and the warning that the runs stopped early. */
 const char *compare_caveat(const struct compare_report *report);
 /* The part that a comment never folds: sides that would not start, and ignored options. */
 const char *compare_warnings(const struct compare_report *report);

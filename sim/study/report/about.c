@@ -13,7 +13,7 @@ void part_plan(const struct report_page *report_page, struct doc *doc)
     const struct grid settings = plan_settings(scenario);
     DOC_SAY(doc, early_stop_warning(scenario));
     DOC_SAY(doc, system_start_warning(scenario));
-    DOC_SAY(doc, transport_warning(scenario, "--set"));
+    DOC_SAY(doc, slow_reconnect_warning(scenario, "--set"));
     doc_print(doc,
               "<details class=\"settings\">\n<summary>All settings of the scenario</summary>\n");
     doc_grid(doc, &settings);

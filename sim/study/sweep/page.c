@@ -37,7 +37,7 @@ static void print_caveats(const struct scenario *scenario, struct doc *doc)
 {
     DOC_SAY(doc, early_stop_warning(scenario));
     DOC_SAY(doc, system_start_warning(scenario));
-    print_transport_warning(scenario, "", 0, doc);
+    print_slow_reconnect_warning(scenario, "", 0, doc);
 }
 
 /* ---- the verdict ---- */

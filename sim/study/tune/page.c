@@ -248,7 +248,7 @@ void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc
                           : settings_caveat(scenario),
             .gap = true);
     DOC_SAY(doc, system_start_warning(scenario));
-    DOC_SAY(doc, transport_warning(scenario, "--set"));
+    DOC_SAY(doc, slow_reconnect_warning(scenario, "--set"));
 }
 
 void tune_table(const struct tune *tune, bool all, struct doc *doc)
