@@ -115,7 +115,8 @@ write_scenario etcd "" "$into_leader"
 # Succeeds if the file has the note exactly once.
 has_note_once() { [ "$(tr -s ' \n' ' ' <"$1" | grep -o "$caveat a one-way cut. For realistic results, set" | wc -l)" = 1 ]; }
 for command in run "run -v" explain "explain -v" "sweep --runs 2" "sweep --runs 2 -v" "test --runs 2" \
-    "tune --seeds 1..2 --budget 1s" "compare --runs 2 --set cluster.nodes=5" "compare --runs 2 --matrix cluster.nodes=3,5,7" \
+    "tune --seeds 1..2 --budget 1s" "tune --needless --budget 10ms" \
+    "compare --runs 2 --set cluster.nodes=5" "compare --runs 2 --matrix cluster.nodes=3,5,7" \
     "plot --out $folder/plot.svg" "baseline save --runs 30" "baseline check" "explore --runs 2" "report --runs 2 --out $folder/report"; do
     read -ra words <<<"$command"
     "$program" "${words[@]}" "$folder/it.json" >"$folder/out" 2>&1

@@ -7,6 +7,7 @@
 #include "sim/base/object.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
 #include "sim/show/output.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/tune/report.h"
@@ -81,6 +82,7 @@ static void print_election_rate_text(const struct needless *needless, const stru
     head_print(&(struct head){.judgement = judge_rate(tune, needless),
                               .ran = scenario_title(tune->scenario)},
                &doc);
+    notes_print(tune->scenario, NULL, &doc);
     DOC_SAY(&doc, NEEDLESS_ASSUMPTIONS);
     DOC_SAY(&doc, tune_placeholders(tune), .gap = true);
     DOC_SAY(&doc, tune_few_samples(tune), .gap = true);
@@ -104,6 +106,7 @@ static void print_election_rate_json(const struct needless *needless, const stru
                          KEY("allowed_per_month", tune->demands.a_day * DAYS_A_MONTH),
                          KEY("needless", tree_of_needless(needless)),
                          KEY_OR_NULL(example->page, "example", example->delays));
+    notes_add_json(tree, tune->scenario);
     tree_write(tree, out);
 }
 

@@ -282,12 +282,13 @@ void tune_page(const struct tune_report *report, FILE *out)
     doc.colour = report->colour;
     const struct tune *tune = report->tune;
     tune_print_advice(tune, &doc);
+    if (!tune->broken)
+        tune_objectives(tune, &doc);
+    notes_print(tune->scenario, NULL, &doc);
     if (tune->broken) {
         doc_write(&doc, out);
         return;
     }
-    tune_objectives(tune, &doc);
-    notes_print(tune->scenario, NULL, &doc);
     tune_options(tune, report->verbose, &doc);
     tune_warnings(tune, &doc);
     tune_scenario_words(tune, report->verbose, &doc);

@@ -199,7 +199,6 @@ static bool add_recommendation(const struct tune_report *report, const char *fol
 {
     const struct tune *tune = report->tune;
     const struct subject subject = tune_judgement(tune).subject;
-    notes_print(tune->scenario, NULL, doc);
     add_cards(tune, &subject, doc);
     tune_warnings(tune, doc);
     bool drawn = add_charts(tune, folder, prefix, doc, error);
@@ -225,6 +224,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     const struct tune *tune = report->tune;
     struct doc doc = {.format = DOC_HTML};
     tune_print_advice(tune, &doc);
+    notes_print(tune->scenario, NULL, &doc);
     bool drawn = tune->broken ? add_example_run(tune, folder, prefix, &doc, error)
                               : add_recommendation(report, folder, prefix, &doc, error);
     const struct web_page page = {str("%s/index.html", folder), "tune", tune->scenario->name,
