@@ -13,9 +13,9 @@ Json = dict[str, Any]
 RUNS = 5
 NOTE = "default-transport"
 CLUSTERS: dict[str, Json] = {
-    "raft": {"cluster": {"nodes": 5, "voters": 3, "raft": {"preset": "etcd"}},
+    "raft": {"cluster": {"nodes": 5, "raft": {"preset": "etcd"}},
              "clients": [{"propose": {"every": "500ms", "from": "8s"}, "timeout": "1s"}]},
-    "kafka": {"cluster": {"nodes": ["n1", "n2", "n3", "n4", "n5", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"],
+    "kafka": {"cluster": {"nodes": ["n1", "n2", "n3", "n4", "n5", "c1", "c2", "c3"], "controllers": 3,
                           "raft": {"preset": "kraft"}},
               "topics": [{"name": "orders", "partitions": 1, "min_insync_replicas": 2}],
               "clients": [{"produce": {"topic": "orders", "every": "500ms", "from": "8s"}}]},
@@ -37,8 +37,12 @@ VARIANTS: dict[str, list[Json]] = {
     "drop": [{"kinds": ["append"]}, {"kinds": ["fetch"]}],
     "loss": [{"probability": 0.1}],
 }
+# These need a node that is no member. All of Kafka's nodes begin as members, so n5 leaves first in both systems.
+JOINS = {"add-node", "replace-node"}
 # An action that only ends a fault needs one before it.
 ENDS = {"heal": "isolate", "reconnect": "isolate", "resume": "pause"}
+# These change only what a crash loses.
+SHOWN_BY_CRASH = {"disk-lie", "disk-lose", "disk-tear"}
 
 
 def aimed_at(server: str, example: Json) -> Json:
@@ -55,6 +59,13 @@ def timelines(system: str, example: Json) -> Iterator[list[Json]]:
     example = example | {"at": "12s"}
     if name in ENDS:
         yield [{"at": "12s", "do": ENDS[name], "node": server}, example | {"at": "42s", "node": "all"}]
+        return
+    if name in SHOWN_BY_CRASH:
+        yield [example | {"node": server}, {"at": "14s", "do": "crash", "node": server, "for": "5s"}]
+        return
+    if name in JOINS:
+        joining = example | ({"node": "leader"} if "by" in example else {})
+        yield [{"at": "10s", "do": "remove-node", "node": "n5"}, joining]
         return
     yield [example]
     longer = aimed_at(server, example) | ({"for": "30s"} if "for" in example else {})
@@ -77,6 +88,8 @@ def disagreement(program: str, scenario: Json) -> str:
     if not ran.stdout:
         return ran.stderr.strip()
     default = json.loads(ran.stdout)
+    if default["verdicts"].get("undecided"):
+        return str(default["judgement"]["reason"])
     if any(note["name"] == NOTE for note in default["notes"]):
         return ""
     tcp = json.loads(sweep(program, scenario | {"network": {"transport": "tcp"}}, RUNS).stdout)
