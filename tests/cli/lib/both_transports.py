@@ -69,7 +69,8 @@ def timelines(system: str, example: Json) -> Iterator[list[Json]]:
         return
     yield [example]
     longer = aimed_at(server, example) | ({"for": "30s"} if "for" in example else {})
-    for variant in [{}, *VARIANTS.get(name, [])]:
+    variants: list[Json] = [{}, *VARIANTS.get(name, [])]
+    for variant in variants:
         if longer | variant != example and (system == "kafka" or variant.get("kinds") != ["fetch"]):
             yield [longer | variant]
 
