@@ -11,6 +11,9 @@ import subprocess
 import sys
 from typing import Any
 
+sys.dont_write_bytecode = True
+import exit_status
+
 Json = dict[str, Any]
 ATTEMPTS, LATE_MAX_MS = 3, 1000
 BROKERS = ["n1", "n2", "n3"]
@@ -62,11 +65,15 @@ def format_json(value: Json) -> str:
 
 def record(program: str, servers: pathlib.Path, logs: pathlib.Path, file: pathlib.Path) -> Json | None:
     """Runs the scenario, writes its .outcome file, and returns its comparison with the simulation. A run is repeated
-    only if it was aborted or the machine stalled. Returns None if that happens every time."""
+    only if it was aborted or the machine stalled. Returns None if that happens every time, or if raftsim dies
+    from a signal."""
     version = json.loads(file.read_text())["cluster"]["raft"]["preset"].removeprefix("kraft-")
     for _ in range(ATTEMPTS):
         done = subprocess.run([program, "live", file, "--server", f"kafka={servers}/kafka-{version}", "--format",
                                "json", "--keep", logs / file.stem], stdout=subprocess.PIPE, text=True, check=False)
+        if done.returncode < 0:
+            print(f"{file}: {exit_status.describe(done.returncode)}", file=sys.stderr)
+            return None
         live = json.loads(done.stdout)["live"] if done.stdout else None
         if not live or live["late_max_ms"] > LATE_MAX_MS:
             print(f"{file}: {'the machine stalled' if live else 'the run was aborted'}", file=sys.stderr)

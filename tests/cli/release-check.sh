@@ -22,7 +22,7 @@ commit() { git add . && git -c user.name=test -c user.email=test@example.org com
 git init -q && commit first
 PATH=$folder/bin:$PATH
 
-release_check=(make --no-print-directory -f real.mk release-check static=)
+release_check=(make --no-print-directory -f real.mk release-check static= alone=)
 check() { : >../started && "${release_check[@]}" cheapest_first="$stages"; }
 started() { diff <(sort ../started) <(printf '%s\n' "$@" | grep . | sort); }
 runs() { check >"$folder/out" && started "$@"; } # the stages that must start ...
@@ -80,6 +80,15 @@ tells "  and all failures are reported" "FAILED out/broken" "no compiler" "skipp
 rm ../{first,second,third}.sh
 stages="first second third"
 holds "a stage that failed or skipped a part runs again" runs first second third
+
+rm -r build/check/passed
+echo 'cat build/check/counts >../ended; echo skipped: no server; echo 1 passed, 0 failed, 1 skipped' >../third.sh
+"${release_check[@]}" cheapest_first="first second" alone=third >"$folder/out"
+holds "a stage that runs alone starts when all others have ended" test "$(wc -l <../ended)" -eq 2
+tells "  and its skips are shown and counted" "skipped: no server" "5 passed, 0 failed, 1 skipped"
+echo false >../third.sh
+expect "  and its failure fails the check" 2 "${release_check[@]}" cheapest_first=first alone=third
+holds "the real servers run alone" grep -q -- '--alone live-actions' <(make -f real.mk --dry-run release-check)
 
 printf '#!/bin/sh\necho "$1" >>../started\n[ "$1" != build/asan/raftsim ]\n' >scripts/checks/cli
 chmod +x scripts/checks/cli

@@ -305,16 +305,21 @@ static bool refuse_health_wait(const struct check *check, const struct item *ent
             check->name, instead));
 }
 
+bool live_supports_action(const struct system *system, const struct action *action)
+{
+    /* Do not require joint consensus: a live run makes such a membership change in two steps. */
+    uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES);
+    return action->traits & ACTION_LIVE && !(inputs & ~system->inputs);
+}
+
 /* Returns true if a live run can perform this timeline or chaos entry. */
 static bool accepts_timeline_entry(const struct check *check, const struct item *entry,
                                    const cJSON *value)
 {
     const struct action *action = entry->action;
-    /* Do not require joint consensus: a live run makes such a membership change in two steps. */
-    uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES);
-    bool transfers =
-        inputs & 1u << RAFT_CAMPAIGN && check->plan->server->system->inputs & 1u << RAFT_TRANSFER;
-    if (!(action->traits & ACTION_LIVE) || (inputs & ~check->plan->server->system->inputs))
+    const struct system *system = check->plan->server->system;
+    bool transfers = action->inputs & 1u << RAFT_CAMPAIGN && system->inputs & 1u << RAFT_TRANSFER;
+    if (!live_supports_action(system, action))
         return refuse_at_key(
             check, value, "do",
             str("live cannot do \"%s\" to %s: %s, or use `raftsim run`", action->name,

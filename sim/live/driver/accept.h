@@ -5,6 +5,9 @@
 #include "sim/base/str.h"
 #include "sim/live/driver/live.h"
 
+/* Returns true if `live` can perform the action on this system, with at least some parameters. */
+bool live_supports_action(const struct system *system, const struct action *action);
+
 /* Returns NULL if the scenario in `file`, with `settings` applied, can run on real processes.
  * Otherwise returns an error message that names the unsupported setting. If --set flags would make
  * the scenario runnable, the message lists them. */

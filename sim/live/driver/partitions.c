@@ -169,6 +169,8 @@ static void end_partition_leaderships(struct world *world, struct node *node)
                                                            .index = held->items[i]->partition});
 }
 
+/* Real brokers react to the following events by themselves, and their logs report the result. */
+
 static void ignore_node_event(struct world *world, struct node *node)
 {
     (void)world, (void)node;
@@ -179,18 +181,67 @@ static void ignore_wipe(struct world *world, uint32_t id)
     (void)world, (void)id;
 }
 
+static void ignore_applied_entries(struct world *world, struct node *node, uint64_t from,
+                                   uint64_t to, bool discarded)
+{
+    (void)world, (void)node, (void)from, (void)to, (void)discarded;
+}
+
+static void ignore_dropped_command(struct world *world, struct node *node, uint64_t command)
+{
+    (void)world, (void)node, (void)command;
+}
+
+static void ignore_disconnect(struct world *world, struct node *node, uint32_t peer, uint64_t kinds)
+{
+    (void)world, (void)node, (void)peer, (void)kinds;
+}
+
+static void ignore_cache_loss(struct world *world, uint32_t id, enum cache_loss loss)
+{
+    (void)world, (void)id, (void)loss;
+}
+
+static void ignore_packet(struct world *world, struct node *node, const struct packet *packet)
+{
+    (void)world, (void)node, (void)packet;
+}
+
+/* A real broker performs its own controlled shutdown after SIGTERM. */
+static bool never_delay_shutdown(struct world *world, struct node *node)
+{
+    (void)world, (void)node;
+    return false;
+}
+
+/* `live` refuses a scenario that waits for the health of real brokers. */
+static enum health_status assume_healthy(const struct cluster_state *cluster, uint32_t id)
+{
+    (void)cluster, (void)id;
+    return HEALTH_GOOD;
+}
+
 struct broker_hooks partitions_hooks(void)
 {
-    /* The callbacks left NULL are never called: they serve only simulated nodes, or scenarios that
-     * cannot run live. */
+    /* The world calls these without a check. tests/unit/test_live_actions.c fails if one is
+     * NULL. */
     return (struct broker_hooks){.open = open_brokers,
                                  .close = broker_hooks.close,
-                                 .partition_leader = broker_hooks.partition_leader,
-                                 .partition_followers = broker_hooks.partition_followers,
                                  .start = ignore_node_event,
                                  .stop = end_partition_leaderships,
-                                 .event = produce_next_record,
+                                 .resume = ignore_node_event,
+                                 .wipe = ignore_wipe,
+                                 .apply = ignore_applied_entries,
                                  .role = ignore_node_event,
+                                 .dropped = ignore_dropped_command,
+                                 .leaves = never_delay_shutdown,
                                  .stays = ignore_node_event,
-                                 .wipe = ignore_wipe};
+                                 .disconnected = ignore_disconnect,
+                                 .disk_changed = ignore_node_event,
+                                 .lose_cache = ignore_cache_loss,
+                                 .receive = ignore_packet,
+                                 .event = produce_next_record,
+                                 .obstacle = assume_healthy,
+                                 .partition_leader = broker_hooks.partition_leader,
+                                 .partition_followers = broker_hooks.partition_followers};
 }
