@@ -1,11 +1,14 @@
 /* Tests how `raftsim live` compares real samples with simulated ones: the distance between them,
  * and the verdict. */
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/file.h"
+#include "sim/base/json.h"
 #include "sim/base/object.h"
+#include "sim/base/paths.h"
 #include "sim/live/compare/page.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
@@ -490,4 +493,83 @@ TEST_EACH(recorded_spikes_and_firewalls_of_vault_and_nomad_agree_with_the_simula
     stage_close(&stage);
     cJSON_Delete(results);
     free(text);
+}
+
+/* Reads the scenario NAME.json beside the result at `path`, with the changes that `live` made. */
+static void open_scenario_of_result(struct stage *stage, const char *path, const cJSON *result)
+{
+    struct strs changes = {0};
+    struct error error;
+    for (const cJSON *one = json_member(result, "changed")->child; one; one = one->next)
+        strs_add(&changes, one->valuestring);
+    const char *file = str("%.*s.json", (int)(strrchr(path, '.') - path), path);
+    *stage = (struct stage){.run = run_new()};
+    ck_assert_msg(scenario_read(&stage->scenario, file,
+                                &(struct settings){(uint32_t)changes.count, changes.items}, &error),
+                  "%s", error.text);
+}
+
+static const struct system *system_of_result(const cJSON *result)
+{
+    const char *name = json_member(json_member(result, "server"), "name")->valuestring;
+#define ROW(system)                                                                                \
+    if (strcmp(name, #system) == 0)                                                                \
+        return &system_##system;
+#include "sim/live/servers/servers.def"
+#undef ROW
+    return NULL;
+}
+
+/* Compares the real samples in a result of `live --runs` with new simulated runs. Returns true if
+ * the verdict is the recorded one. Prints the verdict if it is not, or if `always_print` is set. */
+static bool keeps_verdict(const char *path, const cJSON *result, bool always_print)
+{
+    struct stage stage;
+    struct server server = {.system = system_of_result(result)};
+    struct live_study study = {.plan.server = &server,
+                               .scenario = &stage.scenario,
+                               .results.followers_unseen = !server_reports_steps(&server)};
+    open_scenario_of_result(&stage, path, result);
+    add_recorded_samples(&study, result);
+    study.simulated_runs =
+        (uint64_t)json_member(json_member(result, "runs"), "simulated")->valueint;
+    add_samples_from_runs(&stage, 1, study.simulated_runs, study.simulated);
+    live_study_judge(&study);
+    const char *recorded = json_member(result, "verdict")->valuestring;
+    const char *verdict = live_verdict_name(study.agreement);
+    bool same = strcmp(verdict, recorded) == 0;
+    if (always_print || !same) {
+        printf("%s: %s (recorded: %s): %s\n", path, verdict, recorded,
+               live_study_describe_verdict(&study));
+        fflush(stdout);
+    }
+    live_study_close(&study);
+    stage_close(&stage);
+    return same;
+}
+
+/* SITUATIONS=FOLDER checks the results that `make situations` has saved there instead. */
+TEST(each_recorded_situation_keeps_its_verdict)
+{
+    const char *wanted = getenv("SITUATIONS");
+    struct paths files = {0};
+    struct error error;
+    uint32_t checked = 0, changed = 0;
+    ck_assert(paths_add_entries(&files, wanted ? wanted : "tests/live/situations", &error));
+    for (size_t i = 0; i < files.count; i++) {
+        if (!ends_with(files.items[i], ".result"))
+            continue;
+        char *text = file_text(files.items[i]);
+        cJSON *result = cJSON_Parse(text);
+        ck_assert_msg(result, "cannot read %s", files.items[i]);
+        /* Kafka's situations have no samples. test_outcome.c checks their outcomes. */
+        if (json_member(result, "figures")) {
+            checked++;
+            changed += !keeps_verdict(files.items[i], result, wanted != NULL);
+        }
+        cJSON_Delete(result);
+        free(text);
+    }
+    paths_close(&files);
+    ck_assert_msg(checked && !changed, "%u of %u verdicts have changed", changed, checked);
 }
