@@ -62,7 +62,7 @@ PARSERS = """sim/show/document.c sim/show/output_name.c sim/show/system.c sim/sh
     sim/study/report/cache.c sim/study/report/source.c sim/study/starter/rows.c
     sim/study/suite/cause.c sim/study/suite/find.c
     sim/explain/page/picture/offers.c sim/explain/advice/fix.c sim/explain/advice/routine.c
-    sim/explain/advice/search.c sim/explain/advice/steps.c sim/explain/advice/words.c sim/explain/advice/written.c"""
+    sim/explain/advice/steps.c sim/explain/advice/words.c sim/explain/advice/written.c"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
     (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),

@@ -57,6 +57,7 @@ struct field {
     bool (*read)(struct reader *reader, const struct cJSON *value, void *member);
     const char *schema;              /* FIELD_SPECIAL: its name among the schema's definitions */
     const struct exercise *exercise; /* of settings; NULL: no special fault is needed */
+    uint32_t role;                   /* of a scenario's top-level keys: one enum key_role */
 };
 
 /* What a kind of field is called in the schema, and what a refusal says was expected. */

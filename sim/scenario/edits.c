@@ -9,6 +9,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/scenario/differences.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_rows.h"
 
@@ -289,11 +290,9 @@ static void compare_values(struct key_edits *edits, const char *path, const cJSO
         }
 }
 
-/* Returns the keys whose values differ between the scenarios, ignoring "$schema", "name",
- * "description" and "strict". */
+/* Returns the keys whose values differ between the scenarios, ignoring labels and "strict". */
 static struct key_edits find_edits(const struct scenario *before, const struct scenario *after)
 {
-    static const char *const no_settings[] = {"$schema", "name", "description", STRICT_KEY};
     struct key_edits edits = {.versions = {before, after}};
     struct json trees[2];
     struct error ignored;
@@ -301,8 +300,8 @@ static struct key_edits find_edits(const struct scenario *before, const struct s
         const char *text = edits.versions[version]->text;
         bool parsed = json_open(&trees[version], "", text, strlen(text), &ignored);
         must(parsed);
-        for (size_t i = 0; i < countof(no_settings); i++)
-            cJSON_DeleteItemFromObjectCaseSensitive(trees[version].root, no_settings[i]);
+        remove_keys_with_role(trees[version].root, KEY_LABEL);
+        cJSON_DeleteItemFromObjectCaseSensitive(trees[version].root, STRICT_KEY);
     }
     compare_values(&edits, "", trees[0].root, trees[1].root);
     json_close(&trees[0]);

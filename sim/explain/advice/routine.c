@@ -4,6 +4,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
+#include "sim/scenario/key_roles.h"
 
 /* A cost is reported if most of these seeds show it. One is enough if the fix changes nothing. */
 enum { SEEDS = 3 };
@@ -24,15 +25,11 @@ static bool concerns_brokers(const struct scenario *scenario, const struct fix *
 static struct trial_variant plan_routine(const struct scenario *scenario, enum routine routine,
                                          bool of_brokers, uint64_t pause_ns)
 {
-    static const char *const keys[] = {"chaos",   "until",        "expect",
-                                       "windows", OBJECTIVES_KEY, "expected_harms"};
-    struct trial_variant plan = {0};
+    struct trial_variant plan = {
+        .sets = changes_removing_keys(scenario, KEYS_OF_INCIDENT | KEY_EXCUSE | KEY_LENGTH)};
     uint64_t start_ns = pause_ns, down_ns = max_u64(pause_ns, DOWN_LEAST_NS);
     for (uint32_t i = 0; i < scenario->client_count; i++)
         start_ns = max_u64(start_ns, scenario->clients[i].from_ns + pause_ns / 2);
-    for (size_t i = 0; i < countof(keys); i++)
-        if (strstr(scenario->text, str("\"%s\"", keys[i])))
-            variant_add_override(&plan, "%s=null", keys[i]);
     uint64_t turn_ns = distribution_high(&scenario->startup) + pause_ns, turns = 1;
     struct strs steps = {0};
     if (routine == ROUTINE_ROLLING_RESTART) {

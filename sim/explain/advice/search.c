@@ -12,6 +12,7 @@
 #include "sim/explain/long_wait.h"
 #include "sim/explain/subject.h"
 #include "sim/observe/measure/silent_node.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/show/objectives.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/batch/checks.h"
@@ -90,8 +91,6 @@ static bool changes_leader_repeatedly(const struct run *run, const struct goal *
  * or if the variant would be less than twice as long as the original run. */
 static bool make_fault_free_variant(const struct search *search, struct trial_variant *fault_free)
 {
-    static const char *const keys[] = {"timeline", "chaos",   "until",
-                                       "expect",   "windows", OBJECTIVES_KEY};
     enum { SHARE = 40 };
     const struct run *original = search->explain->run;
     const struct goal any = {.harm = HARM_COUNT};
@@ -104,9 +103,7 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
                 3600 * NS_PER_S);
     if (!fixable || length_ns < 2 * original->duration_ns)
         return false;
-    for (size_t i = 0; i < countof(keys); i++)
-        if (strstr(original->scenario->text, keys[i]))
-            variant_add_override(fault_free, "%s=null", keys[i]);
+    fault_free->sets = changes_removing_keys(original->scenario, KEYS_OF_INCIDENT);
     variant_add_override(fault_free, "duration=%s", duration_write(round_down(length_ns, 1)).text);
     return true;
 }

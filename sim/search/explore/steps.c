@@ -11,6 +11,7 @@
 #include "sim/observe/judge/liveness.h"
 #include "sim/observe/judge/stall.h"
 #include "sim/observe/run/run.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/search/schedule/draw.h"
 #include "sim/search/schedule/schedule.h"
 
@@ -106,11 +107,9 @@ static bool find_steps(struct steps *steps)
 /* The plan's own faults stay; what it expects of them does not. */
 static cJSON *copy_plan(const struct steps *steps)
 {
-    static const char *const gone[] = {"until",   "windows",  "expect",      "sweep",
-                                       "$schema", STRICT_KEY, OBJECTIVES_KEY};
     cJSON *copy = cJSON_Duplicate(steps->plan, true);
-    for (size_t i = 0; i < countof(gone); i++)
-        cJSON_DeleteItemFromObjectCaseSensitive(copy, gone[i]);
+    remove_keys_with_role(copy, KEY_STOP | KEYS_JUDGING);
+    cJSON_DeleteItemFromObjectCaseSensitive(copy, "$schema");
     if (!steps->scenario.duration_given || steps->scenario.duration_ns < steps->duration_ns)
         put_value(copy, "duration", exact_time_value(steps->duration_ns));
     ADD_KEYS(copy,

@@ -1,3 +1,4 @@
+#include "sim/scenario/key_roles.h"
 #include "sim/search/schedule/schedule.h"
 
 #include <stdio.h>
@@ -32,12 +33,10 @@ void swarm_read(const char *file, const cJSON *schedule, struct scenario *scenar
 
 cJSON *swarm_base(const cJSON *plan)
 {
-    static const char *const happens[] = {"timeline", "chaos",    "until",       "windows",
-                                          "expect",   "sweep",    "$schema",     "seed",
-                                          "duration", STRICT_KEY, OBJECTIVES_KEY};
     cJSON *base = cJSON_Duplicate(plan, true);
-    for (size_t i = 0; i < countof(happens); i++)
-        cJSON_DeleteItemFromObjectCaseSensitive(base, happens[i]);
+    remove_keys_with_role(base, KEYS_OF_INCIDENT | KEY_SEED);
+    cJSON_DeleteItemFromObjectCaseSensitive(base, "duration");
+    cJSON_DeleteItemFromObjectCaseSensitive(base, "$schema");
     return base;
 }
 

@@ -8,6 +8,7 @@
 #include "sim/base/object.h"
 #include "sim/base/suggest.h"
 #include "sim/scenario/find.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/scenario/settings.h"
 #include "sim/search/schedule/random_scenario.h"
 #include "sim/search/shrink/parts.h"
@@ -36,12 +37,12 @@ static void expect_failure(struct shrink *shrink)
         tree_put(expect, "liveness", absent_word(shrink->plan));
     if (failure_kind_of_trial(first) == VERDICT_EXPECTATION)
         tree_put(expect, first->key, first->turned);
-    cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "sweep");
+    remove_keys_with_role(shrink->plan, KEY_SWEEP);
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, STRICT_KEY);
-    if (failure_kind_of_trial(first) != VERDICT_PASS) /* they decide which waits are harms */
-        cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, OBJECTIVES_KEY);
+    if (failure_kind_of_trial(first) != VERDICT_PASS) /* objectives decide which waits are harms */
+        remove_keys_with_role(shrink->plan, KEY_REQUIREMENT);
     if (shrink->harm < HARM_COUNT)
-        cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expected_harms");
+        remove_keys_with_role(shrink->plan, KEY_EXCUSE);
     if (!expect->child || failure_kind_of_trial(first) == VERDICT_UNDECIDED) {
         cJSON_Delete(expect);
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expect");
@@ -54,7 +55,7 @@ static void write_seed(struct shrink *shrink)
 {
     int position = 0;
     for (const cJSON *member = shrink->plan->child; member; member = member->next) {
-        if (!KEY_IS_AMONG(member->string, "name", "description", "$schema"))
+        if (!key_has_role(member->string, KEY_LABEL))
             break;
         position++;
     }

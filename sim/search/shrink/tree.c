@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/search/shrink/parts.h"
 
 /* ---- all values ---- */
@@ -21,8 +22,8 @@ static bool is_fixed(const struct tree_spot *spot, bool top)
 {
     const char *key = spot->value->string;
     return KEY_IS_AMONG(key, "id", "preset", "rules", "transport", "do", "read_lease") ||
-           (top && KEY_IS_AMONG(key, "name", "description", "seed", "duration", "expect", "accept",
-                                "$schema"));
+           (top && (key_has_role(key, KEY_LABEL | KEY_SEED) ||
+                    KEY_IS_AMONG(key, "duration", "expect", "accept")));
 }
 
 /* A node may be called 1d, which is no time to make shorter. */

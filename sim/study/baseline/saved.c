@@ -6,6 +6,7 @@
 #include "sim/backends/library.h"
 #include "sim/base/json.h"
 #include "sim/scenario/edits.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/sides/clients.h"
 
@@ -149,9 +150,7 @@ static uint32_t find_changed_keys(const struct scenario *saved, const struct sce
 static bool reread_without_verdict_keys(struct scenario *scenario, const char *file)
 {
     struct json json = scenario_json(scenario);
-    cJSON_DeleteItemFromObjectCaseSensitive(json.root, STRICT_KEY);
-    cJSON_DeleteItemFromObjectCaseSensitive(json.root, "expected_harms");
-    cJSON_DeleteItemFromObjectCaseSensitive(json.root, OBJECTIVES_KEY);
+    remove_keys_with_role(json.root, KEY_REQUIREMENT | KEY_EXCUSE);
     bool read = read_tree(scenario, file, json.root);
     json_close(&json);
     return read;

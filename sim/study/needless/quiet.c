@@ -7,6 +7,7 @@
 #include "sim/base/json.h"
 #include "sim/base/object.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/needless/fault_effect.h"
 
@@ -238,12 +239,9 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
                                       const struct quiet_plan *plan, bool topics,
                                       struct scenario *crash_free)
 {
-    static const char *const parts[] = {"until", "windows",  "expect",
-                                        "sweep", STRICT_KEY, OBJECTIVES_KEY};
     struct json json = scenario_json(scenario);
     struct error error;
-    for (size_t i = 0; i < countof(parts); i++)
-        remove_json_key(json.root, parts[i]);
+    remove_keys_with_role(json.root, KEY_STOP | KEYS_JUDGING);
     if (!topics) {
         remove_json_key(json.root, "topics");
         remove_json_key(json.root, "elector");

@@ -3,19 +3,17 @@
 #include <string.h>
 
 #include "sim/base/json.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/show/gnuplot/draw.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/report/study.h"
 
-/* Told elsewhere, or no matter of how the cluster behaves. */
+/* Returns false for keys that do not change how the cluster behaves. "strict" is the exception,
+ * because it decides which runs fail. */
 static bool is_setting(const char *name)
 {
-    static const char *const others[] = {"name",  "description", "seed",        "expect",
-                                         "sweep", "windows",     OBJECTIVES_KEY};
-    for (size_t i = 0; i < countof(others); i++)
-        if (strcmp(name, others[i]) == 0)
-            return false;
-    return true;
+    return !key_has_role(name, KEY_LABEL | KEY_SEED | KEYS_JUDGING) ||
+           strcmp(name, STRICT_KEY) == 0;
 }
 
 /* "cluster.raft", "timeline[0]" */
