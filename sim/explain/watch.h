@@ -6,6 +6,7 @@
 #include "sim/explain/brokers.h"
 #include "sim/explain/explain.h"
 #include "sim/explain/flights.h"
+#include "sim/explain/observed.h"
 #include "sim/explain/slow_requests.h"
 #include "sim/explain/standstill.h"
 #include "sim/explain/waits.h"
@@ -219,6 +220,7 @@ struct watch {
     struct memory_loss *losses;
     struct no_quorum *no_quorums;
     struct membership *memberships;
+    struct observed observed;
     uint64_t slowest_write_ns; /* of the writes that hung and then finished */
     struct raft_set voters;    /* the voters at the last membership check */
     uint64_t members_from;

@@ -221,6 +221,12 @@ static const struct rejection {
       SECONDS(20) KAFKA(5, REPLICAS(2, 2)) PRODUCER(", 'acks': 1")
       TIMELINE(FOR("5s", "isolate", "partition-leader:t/0", "12s")),
       "-clients[0].produce.acks=all (harms a routine)"}},
+    {{"even if a check of the sweep refers to a window",
+      SECONDS(20) KAFKA(5, REPLICAS(2, 2)) PRODUCER(", 'acks': 1")
+      TIMELINE(FOR("5s", "isolate", "partition-leader:t/0", "12s"))
+      ", 'windows': {'late': ['18s', '20s']}, "
+      "'sweep': {'expect': {'availability.mean@late': '>= 50%'}}",
+      "-clients[0].produce.acks=all (harms a routine)"}},
     {{"the fix is worse on ordinary seeds",
       SECONDS(12) LOCAL_READS(2) THEN(DO("4s", "cut", "'from': 'n1', 'for': '1s'")
       AND FOR("6s", "crash", "n2", "3s") AND FOR("9s", "crash", "leader", "3s")),

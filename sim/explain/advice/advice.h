@@ -98,6 +98,8 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
 
 /* ---- internal to this folder ---- */
 
+/* Returns how many reruns the budget allows with `--runs seeds`, however long the run is. */
+uint64_t least_reruns(uint64_t seeds);
 /* Rates a fix by comparing runs of the same seeds with and without it (judge.c). */
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
                             const struct fix *fix);
@@ -108,6 +110,8 @@ struct score comparable_baseline(const struct goal *goal, const struct score *be
 /* Says whether luck could explain the gain of a fix, by a paired sign test at 2.5 %. */
 enum gain_evidence { EVIDENCE_TOO_FEW_RUNS, EVIDENCE_CHANCE, EVIDENCE_CONFIRMED };
 enum gain_evidence evidence_of(const struct fix_result *judgement);
+/* Returns true if the fix concerns the brokers, rather than the nodes that run Raft. */
+bool concerns_brokers(const struct scenario *scenario, const struct fix *fix);
 /* Runs a change of settings through each routine, and fills in fix->routines. Returns true if the
  * change adds a harm there (routine.c). */
 bool harms_routines(struct advice *advice, struct fix *fix);

@@ -309,8 +309,8 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
  * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
 /* If the fix changes the voters or the zones, crashes each zone in a run of its own.
- * Returns a zone whose loss the cluster does not survive, or NULL. `run` is overwritten
- * (members.c). */
-const char *find_fatal_zone(struct trials *trials, struct run *run, const struct fix *fix);
+ * Returns a zone whose loss the cluster does not survive, or NULL. `run` is the run
+ * without the fix (members.c). */
+const char *find_fatal_zone(struct trials *trials, const struct run *run, const struct fix *fix);
 
 #endif

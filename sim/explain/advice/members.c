@@ -196,15 +196,14 @@ static uint32_t outages_after_crash(struct trials *trials, const struct trial_va
                                     const struct scenario *layout, struct raft_set nodes,
                                     uint64_t duration_ns)
 {
+    const struct trial_variant bare = without_incident(layout);
     struct fix crash = {0};
     for (uint32_t id = layout->node_count; (id = raft_set_next(&nodes, id));)
         raft_set_remove(&nodes, id);
     if (set_empty(&nodes))
         return 0;
     variant_append_changes(&crash.variant, changes);
-    fix_set(&crash, "expect={}");
-    fix_set(&crash, "expected_harms=[]");
-    fix_set(&crash, "chaos=[]");
+    variant_append_changes(&crash.variant, &bare);
     fix_set(&crash, "duration=%s", duration_write(duration_ns).text);
     fix_set(&crash, "timeline=[{\"at\": \"%s\", \"do\": \"crash\", \"node\": %s}]",
             duration_write(duration_ns / 2).text, node_list_json(layout, &nodes));
@@ -213,6 +212,7 @@ static uint32_t outages_after_crash(struct trials *trials, const struct trial_va
     only_harms.goal = only_harms.worst_harm = (struct goal){.harm = HARM_COUNT};
     trials_run(&only_harms, &crash.variant, 1);
     trials->spent = only_harms.spent;
+    trials->check_undecided |= !crash.variant.scores->decided;
     uint32_t harms = crash.variant.scores->harms;
     return harms & (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
 }
@@ -264,15 +264,12 @@ static bool has_same_layout(const struct scenario *a, const struct scenario *b)
     return memcmp(&a->members.voters, &b->members.voters, sizeof a->members.voters) == 0;
 }
 
-const char *find_fatal_zone(struct trials *trials, struct run *run, const struct fix *fix)
+const char *find_fatal_zone(struct trials *trials, const struct run *run, const struct fix *fix)
 {
     const char *fatal = NULL;
     struct scenario changed = {0};
     if (apply_variant(&fix->variant, trials->scenario, &changed) && changed.zone_count &&
         !has_same_layout(trials->scenario, &changed)) {
-        run_execute(run, trials->scenario, trials->seed,
-                    &(struct run_options){.event_limit = trials->event_limit});
-        trials->spent += run_cost(run);
         for (uint32_t zone = 0; zone < changed.zone_count && !fatal; zone++)
             if (!survives_zone_loss(trials, run, fix, &changed, zone))
                 fatal = str("zone %s", changed.zones[zone].name);

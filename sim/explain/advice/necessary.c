@@ -34,7 +34,6 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
 {
     run_variants_against_baseline(&advice->trials, &variant, 1, &advice->before, budget);
     const struct fix fix = {.variant = *variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
-    advice->partly_known |= !fix.variant.scores->decided;
     struct fix_result judgement = judge_fix(&advice->trials, &advice->before, &fix);
     /* A limit is missed by one run, often in one wait. So other seeds need only show that the gain
      * is more than a change of random numbers. */
@@ -52,7 +51,8 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
 }
 
 /* Returns the nodes that the fault must hit for the harm to occur, found by rerunning with each one
- * spared. The set is empty for a chaos fault, a single target, or more than NODES_MAX targets. */
+ * spared. The set is empty for a chaos fault, a single target, more than NODES_MAX targets, or if a
+ * rerun gave no result. */
 static struct raft_set necessary_nodes(struct advice *advice, const struct deed *fault,
                                        uint64_t budget)
 {
@@ -69,6 +69,8 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
                 node_list_json(scenario, &others));
         if (is_harm_gone_in_variant(advice, &fewer.variant, budget))
             raft_set_add(&necessary, id);
+        if (!fewer.variant.scores->decided)
+            return (struct raft_set){0};
     }
     return necessary;
 }
@@ -271,7 +273,8 @@ static void find_faults_that_also_miss_limit(const struct explain *explain, stru
     for (; *others && advice->trials.spent < budget; others++)
         if (misses_limit_with_only(advice, *others))
             strs_add(&advice->also_enough, name_as_cause(explain, advice, *others, ""));
-    advice->others_miss_together = advice->removal_count == 1 && !advice->also_enough.count;
+    advice->others_miss_together =
+        !*others && advice->removal_count == 1 && !advice->also_enough.count;
 }
 
 /* Tests whether the harm disappears without any faults. */
@@ -286,7 +289,7 @@ static void rerun_without_faults(struct advice *advice, bool any_fault)
         advice->trials.goal.gauge == GAUGE_LIMIT
             ? level != LEVEL_SAME && !reproduces_problem(advice, fault_free.variant.scores)
             : level == LEVEL_GONE;
-    advice->needs_faults = !advice->partly_known && is_gone;
+    advice->needs_faults = is_gone;
     advice->needs_no_fault =
         !any_fault || (level == LEVEL_SAME && fault_free.variant.scores->amount > 0 &&
                        !fault_free.variant.scores->reading.meets);
@@ -326,6 +329,7 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
             aggravates[other_count] = shortens_outage(advice, &without);
             others[other_count++] = fault;
         }
+        advice->partly_known |= !without.scores->decided;
     }
     for (uint32_t i = 0, left = needed_count; i < needed_count; i++) {
         uint32_t item = needed[i].fault->item;
@@ -337,13 +341,13 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
             add_necessary_fault(explain, advice, &needed[i], budget);
         }
     }
-    if (!advice->necessary.count)
+    if (!advice->necessary.count && !advice->partly_known)
         rerun_without_faults(advice, any_fault);
     if (other_count && !advice->is_ordinary_failover && !advice->partly_known) {
         if (advice->necessary.count ? are_too_few_faults(advice, kept) : advice->needs_faults)
-            find_sufficient_faults(explain, advice, kept, others, 2 * budget);
+            find_sufficient_faults(explain, advice, kept, others, budget);
         else if (advice->trials.goal.gauge == GAUGE_LIMIT)
-            find_faults_that_also_miss_limit(explain, advice, others, 2 * budget);
+            find_faults_that_also_miss_limit(explain, advice, others, budget);
         else
             for (uint32_t i = 0; advice->necessary.count && i < other_count; i++)
                 if (aggravates[i])

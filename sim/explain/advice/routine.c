@@ -4,7 +4,6 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
-#include "sim/scenario/key_roles.h"
 
 /* A cost is reported if most of these seeds show it. One is enough if the fix changes nothing. */
 enum { SEEDS = 3 };
@@ -13,8 +12,7 @@ enum { CRASHED_TOPICS_MAX = 4 };
 /* A server stays down for at least this long, so that waiting for it counts as a harm. */
 #define DOWN_LEAST_NS (3 * NS_PER_S)
 
-/* Returns true if the fix concerns the brokers, rather than the nodes that run Raft. */
-static bool concerns_brokers(const struct scenario *scenario, const struct fix *fix)
+bool concerns_brokers(const struct scenario *scenario, const struct fix *fix)
 {
     return scenario->layout.topic_count &&
            !strstr(strs_join(fix->variant.sets, " "), "cluster.raft.");
@@ -25,8 +23,7 @@ static bool concerns_brokers(const struct scenario *scenario, const struct fix *
 static struct trial_variant plan_routine(const struct scenario *scenario, enum routine routine,
                                          bool of_brokers, uint64_t pause_ns)
 {
-    struct trial_variant plan = {
-        .sets = changes_removing_keys(scenario, KEYS_OF_INCIDENT | KEY_EXCUSE | KEY_LENGTH)};
+    struct trial_variant plan = without_incident(scenario);
     uint64_t start_ns = pause_ns, down_ns = max_u64(pause_ns, DOWN_LEAST_NS);
     for (uint32_t i = 0; i < scenario->client_count; i++)
         start_ns = max_u64(start_ns, scenario->clients[i].from_ns + pause_ns / 2);
@@ -60,16 +57,17 @@ static struct trial_variant plan_routine(const struct scenario *scenario, enum r
 static bool run_routine(struct trials *search, const struct scenario *scenario,
                         struct trial_variant *plan, uint32_t count)
 {
+    /* A roll of many servers may take far longer than the explained run. */
+    uint64_t times = 1 + scenario->node_count;
     struct trials trials = {scenario, .goal = {HARM_COUNT, .of_routine = true},
                             .seed = search->seed, .jobs = search->jobs,
-                            .event_limit = search->event_limit};
+                            .event_limit = search->event_limit * times};
     plan->tried += !plan->tried;
     trials_run(&trials, plan, 1 + count);
     search->spent += trials.spent;
     for (uint32_t i = 1; i <= count; i++)
-        if (!plan->scores[i].decided)
-            return false;
-    return true;
+        search->check_undecided |= !plan->scores[i].decided;
+    return !search->check_undecided;
 }
 
 static uint64_t median_fault_wait_ns(const struct score *scores, uint32_t count, uint32_t group)

@@ -11,6 +11,7 @@
 #include "sim/explain/end_state.h"
 #include "sim/explain/long_wait.h"
 #include "sim/explain/subject.h"
+#include "sim/explain/watch.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/scenario/key_roles.h"
 #include "sim/show/objectives.h"
@@ -18,21 +19,28 @@
 #include "sim/study/batch/checks.h"
 #include "sim/study/change/change.h"
 
-/* The search for fixes may simulate a limited number of events, which grows with --seeds. For a
- * long scenario, this budget is raised to allow at least RUNS_LEAST reruns. */
-enum { EVENTS_PER_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
-/* The percentage of the event budget that may be spent by the end of each search stage: finding the
- * necessary faults, trying single fixes, and trying pairs. */
-enum { NECESSARY_SHARE = 15, SINGLES_SHARE = 55, PAIRS_SHARE = 70 };
+/* The search may simulate a limited number of events, which grows with --runs. A long scenario gets
+ * at least RUNS_LEAST reruns, and as many again for each further SEEDS_USUAL seeds. */
+enum { EVENTS_PER_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12, SEEDS_USUAL = 20 };
+enum { SEEDS_BUDGETED_MAX = 10000 }; /* so that the budget cannot overflow */
+/* The budget is spent in order: on the cause, single fixes, pairs, and more seeds. These are the
+ * percentages that may be spent once the cause is known, and once the pairs are tried. */
+enum { CAUSE_SHARE = 50, PAIRS_SHARE = 70 };
 enum { SCREENING_TRIALS = 4, FIRSTS_MAX = 4 };
+/* A rerun is stopped once it costs this many times as much as the run without a fix. */
+enum { EVENTS_TIMES = 6 };
 
 struct search {
     const struct explain *explain;
     struct advice *advice;
-    struct run *run; /* a rerun on the original seed; its memory is reused */
-    uint64_t budget; /* the number of events that all reruns together may simulate */
+    const struct run *base; /* the run that the advice is about: explain->run or `staged` */
+    struct observed seen;   /* of that run */
+    struct run *staged;     /* a run of advice->scenario, if that differs from the user's */
+    struct run *run;        /* any other rerun on the original seed; its memory is reused */
+    uint64_t budget;        /* the number of events that all reruns together may simulate */
     struct subject subject;
-    struct goal goal;        /* what the explanation reports about the original run */
+    struct goal goal; /* what the explanation reports about the original run */
+    uint32_t untried_pairs;
     uint64_t staging_events; /* spent on choosing the run that the advice is about */
     /* without a fix, once they are needed: of the user's scenario, and of advice->scenario */
     struct objective_answers objectives[2];
@@ -41,7 +49,7 @@ struct search {
 /* ---- which run the advice is about ---- */
 
 /* Tests whether the advice should be about a variant of the user's scenario, such as a shorter one.
- * Applies `changes`, and runs the result once. If `accepts` is NULL or returns true for that run,
+ * Applies `changes`, and runs it if it differs. If `accepts` is NULL or returns true for that run,
  * keeps the variant as advice->scenario and returns true. */
 static bool try_basing_advice_on(struct search *search, struct trial_variant changes,
                                  bool (*accepts)(const struct run *run,
@@ -54,12 +62,18 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
             &changes, "duration=%s",
             duration_write(round_up(2 * original->duration_ns + NS_PER_S, 2)).text);
     bool ok = apply_variant(&changes, original->scenario, &advice->scenario);
-    if (ok)
+    const struct run *run = changes.sets.count ? search->staged : original;
+    search->seen = search->explain->watch->observed;
+    if (ok && run != original) {
         run_execute(
-            search->run, &advice->scenario, original->seed,
-            &(struct run_options){.event_limit = search->budget / 4 + 2 * run_cost(original)});
-    search->staging_events += ok ? run_cost(search->run) : 0;
-    if (ok && (!accepts || accepts(search->run, &search->goal))) {
+            search->staged, &advice->scenario, original->seed,
+            &(struct run_options){.event_limit = search->budget / 4 + 2 * run_cost(original),
+                                  .subscribe = observed_open,
+                                  .context = &search->seen});
+        search->staging_events += run_cost(run);
+    }
+    if (ok && (!accepts || accepts(run, &search->goal))) {
+        search->base = run;
         advice->staging = changes;
         return true;
     }
@@ -192,15 +206,22 @@ static bool choose_run_to_advise_on(struct search *search)
            try_basing_advice_on(search, (struct trial_variant){0}, NULL);
 }
 
+uint64_t least_reruns(uint64_t seeds)
+{
+    return max_u64(RUNS_LEAST, RUNS_LEAST * min_u64(seeds, SEEDS_BUDGETED_MAX) / SEEDS_USUAL);
+}
+
 /* Decides on how many seeds a fix is rerun at most:
  * twice as many for a safety violation, where the faults are also shifted in time. Then runs the
  * first few seeds without any fix, as the baseline for comparisons. */
 static void plan_reruns_and_run_baseline(struct search *search, struct goal goal,
                                          enum gauge harmless)
 {
-    enum { EVENTS_TIMES = 6, FIXES_EXPECTED = 40 };
+    enum { RUNS_PER_SCREENING_SEED = 100 };
     struct advice *advice = search->advice;
-    const struct run *run = search->run;
+    const struct run *run = search->base;
+    uint64_t events = run_cost(run) + 1, seeds = search->explain->options->seeds;
+    search->budget = max_u64(search->budget, events * least_reruns(seeds));
     const struct episode *outages; /* outages[0] is the startup election */
     struct trials *trials = &advice->trials;
     measures_episodes(run->measures, &outages);
@@ -215,9 +236,7 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
     if (trials->worst_harm.gauge == GAUGE_NOTHING)
         trials->worst_harm = goal;
     bool broken = trials->goal.harm == HARM_safety;
-    uint64_t events = run_cost(run) + 1;
-    search->budget = max_u64(search->budget, RUNS_LEAST * events);
-    uint64_t wanted = 1 + min_u64(search->explain->options->seeds, TRIALS_MAX) * (broken ? 2 : 1);
+    uint64_t wanted = 1 + min_u64(seeds, TRIALS_MAX) * (broken ? 2 : 1);
     trials->count = (uint32_t)min_u64(wanted, TRIALS_MAX);
     trials->moved_ns = broken ? longest_timeout_ns(&advice->scenario) : 0;
     bool staged = fault_find(run->cluster, (struct fault_query){timespan_until(outages[0].end_ns),
@@ -227,8 +246,8 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
     if (!broken && !staged && !goal.with_start && goal.gauge != GAUGE_LIMIT &&
         advice->scenario.item_count)
         trials->first_leader = outages[0].leader;
-    uint64_t affordable =
-        search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
+    uint64_t affordable = search->budget / RUNS_PER_SCREENING_SEED / events;
+    trials_adopt_run(trials, &advice->before, run, &search->seen);
     trials_run(trials, &advice->before,
                (uint32_t)min_u64(min_u64(trials->count, SCREENING_TRIALS), max_u64(affordable, 1)));
     /* A trial's actions are optional, so it may stop waiting for an endless outage sooner. */
@@ -278,20 +297,42 @@ static void sort_by_rank(struct fixes *fixes)
     stable_sort(fixes->items, fixes->count, sizeof *fixes->items, compare_fixes_by_rank);
 }
 
-/* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Stops
- * once `share` percent of the event budget is spent. */
-static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, uint64_t share)
+/* Returns false if the fix changes a part of the system that had no share in the subject: a
+ * controller quorum that kept its leader, or the clients if the subject is the servers' outage. */
+static bool concerns_subject(const struct advice *advice, const struct fix *fix)
 {
-    struct advice *advice = search->advice;
+    const struct goal *goal = &advice->trials.goal;
+    const struct score *before = advice->before.scores;
+    if (starts_with(fix->variant.sets.items[0], "clients["))
+        return goal->gauge != GAUGE_LEADERLESS && goal->gauge != GAUGE_PARTITION &&
+               !goal->of_writes && !goal->limit.of_failovers;
+    return !goal->of_partitions || before->losses || before->leaderless_ns ||
+           concerns_brokers(&advice->scenario, fix);
+}
+
+/* The order in which fixes are tried. The removal of a condition may also reveal the cause. */
+enum turn { TURN_CONDITION, TURN_SUBJECT, TURN_OTHER, TURN_COUNT };
+
+static enum turn turn_of(const struct advice *advice, const struct fix *fix)
+{
+    if (!concerns_subject(advice, fix))
+        return TURN_OTHER;
+    return fix->condition ? TURN_CONDITION : TURN_SUBJECT;
+}
+
+/* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Stops
+ * once the search has spent `budget`. Returns the number of fixes that gave no result. */
+static uint32_t try_fixes_on_few_seeds(struct advice *advice, struct fixes *fixes, uint64_t budget)
+{
     struct trial_variant **variants = allocate(fixes->count, sizeof(struct trial_variant *));
-    size_t count = 0;
-    for (size_t i = 0; i < fixes->count; i++)
-        if (!should_skip_fix(advice, &fixes->items[i]))
-            variants[count++] = &fixes->items[i].variant;
-    run_variants_against_baseline(&advice->trials, variants, count, &advice->before,
-                                  search->budget / 100 * share);
+    uint32_t count = 0, untried = 0;
+    for (enum turn turn = 0; turn < TURN_COUNT; turn++)
+        for (struct fix *fix = fixes->items; fix < fixes->items + fixes->count; fix++)
+            if (turn_of(advice, fix) == turn && !should_skip_fix(advice, fix))
+                variants[count++] = &fix->variant;
+    run_variants_against_baseline(&advice->trials, variants, count, &advice->before, budget);
     for (size_t i = 0; i < count; i++)
-        advice->untried += !variants[i]->scores->decided;
+        untried += !variants[i]->scores->decided;
     for (size_t i = 0; i < fixes->count; i++) {
         struct fix *fix = &fixes->items[i];
         const struct score *after = fix->variant.scores, *before = advice->before.scores;
@@ -302,6 +343,7 @@ static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, u
     }
     free((void *)variants);
     sort_by_rank(&advice->fixes);
+    return untried;
 }
 
 /* Returns true if the fix ends every harm and is easy enough for an operator to apply. A missed
@@ -385,13 +427,12 @@ static void try_fix_combinations(struct search *search)
 {
     struct advice *advice = search->advice;
     struct fixes pairs = {0};
-    uint32_t firsts = 0, untried = advice->untried;
+    uint32_t firsts = 0;
+    uint64_t budget = search->budget / 100 * PAIRS_SHARE;
     for (size_t i = 0; i < advice->fixes.count; i++)
         if (is_complete_and_easy_fix(&advice->trials.goal, &advice->fixes.items[i]))
             return;
-    for (size_t i = 0; i < advice->fixes.count && firsts < FIRSTS_MAX &&
-                       advice->trials.spent < search->budget / 100 * PAIRS_SHARE;
-         i++) {
+    for (size_t i = 0; i < advice->fixes.count && firsts < FIRSTS_MAX; i++) {
         const struct fix *first = &advice->fixes.items[i];
         /* A second fix could look good just by cancelling the first one's damage. */
         bool only_damages =
@@ -400,11 +441,13 @@ static void try_fix_combinations(struct search *search)
         if (!may_be_paired(advice, first, first) ||
             ((first->traits & TIMERS || only_damages) && !is_safe_improvement(&first->judgement)))
             continue;
-        list_fix_combinations(search, first, &pairs);
+        if (advice->trials.spent < budget)
+            list_fix_combinations(search, first, &pairs);
+        else
+            search->untried_pairs++;
         firsts++;
     }
-    try_fixes_on_few_seeds(search, &pairs, PAIRS_SHARE);
-    advice->untried = untried;
+    search->untried_pairs += try_fixes_on_few_seeds(advice, &pairs, budget);
 }
 
 /* ---- confirming ---- */
@@ -552,8 +595,9 @@ static bool worsens_check(struct search *search, struct fix *fix)
     struct scenario changed = {0};
     uint32_t count = 0;
     if (own->finding_count && apply_variant(&fix->variant, own->scenario, &changed)) {
-        run_execute(search->run, &changed, own->seed,
-                    &(struct run_options){.event_limit = trials->event_limit + run_cost(own)});
+        uint64_t limit = trials->event_limit + EVENTS_TIMES * run_cost(own);
+        run_execute(search->run, &changed, own->seed, &(struct run_options){.event_limit = limit});
+        trials->check_undecided |= search->run->end == RUN_LIMIT && own->end != RUN_LIMIT;
         trials->spent += run_cost(search->run);
         count = (uint32_t)min_u64(own->finding_count, search->run->finding_count);
     }
@@ -640,10 +684,14 @@ static void confirm_fixes(struct search *search)
         fix->works = test_whether_fix_works(search, fix);
         if (!fix->works || fix->judgement.added != HARM_COUNT || deposes_leaders(advice, fix))
             continue;
-        fix->fatal_zone = find_fatal_zone(trials, search->run, fix);
+        trials->check_undecided = false;
+        fix->fatal_zone = find_fatal_zone(trials, search->base, fix);
         fix->helps = !fix->fatal_zone && !harms_routines(advice, fix) &&
                      !is_worse_across_seeds(advice, fix) && !worsens_objective(search, fix) &&
                      !worsens_check(search, fix);
+        /* A check that gave no result has not shown that the fix is harmless. */
+        advice->untried += fix->helps && trials->check_undecided;
+        fix->helps &= !trials->check_undecided;
         note_if_limit_is_still_missed(&trials->goal, fix);
         has_fix[fix_group_of(fix)] |= is_advised(fix);
     }
@@ -651,6 +699,9 @@ static void confirm_fixes(struct search *search)
     sort_by_rank(&advice->fixes);
     withdraw_needless_pairs(&advice->fixes);
     sort_by_rank(&advice->fixes);
+    /* Pairs are far too many to try them all. That matters only if no fix was found. */
+    if (!advice->fixes.count || !is_advised(advice->fixes.items))
+        advice->untried += search->untried_pairs;
 }
 
 /* Returns true if only pairs of fixes meet the missed limit with the faults in place, and one of
@@ -746,8 +797,8 @@ static uint64_t event_budget(const struct explain *explain)
     uint64_t events = run_cost(run) + 1;
     uint64_t records = (uint64_t)run->scenario->layout.partition_count +
                        measures_partitions(run->measures, &failovers);
-    uint64_t budget =
-        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED);
+    uint64_t budget = max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, SEEDS_BUDGETED_MAX) *
+                                                EVENTS_PER_SEED);
     return budget * events / (events + records * run->scenario->node_count);
 }
 
@@ -765,9 +816,13 @@ void advice_find(const struct explain *explain, struct advice *advice)
     const struct subject subject = subject_to_explain(run);
     const struct missed_limit limit = missed_limit_of(run, &subject);
     enum gauge harmless = harmless_gauge(explain);
-    struct search search = {explain,   advice,
-                            run_new(), event_budget(explain),
-                            subject,   .goal = goal_of_subject(run, &subject, &limit, harmless)};
+    struct search search = {explain,
+                            advice,
+                            .staged = run_new(),
+                            .run = run_new(),
+                            .budget = event_budget(explain),
+                            .subject = subject,
+                            .goal = goal_of_subject(run, &subject, &limit, harmless)};
     struct goal goal = {0};
     bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
                  run->cluster->stream->blamed.node;
@@ -789,24 +844,25 @@ void advice_find(const struct explain *explain, struct advice *advice)
         harmless = advice->subject == ADVISED_CLIENT_ADDED ? GAUGE_WAIT
                    : advice->subject == ADVISED_FAULT_FREE ? GAUGE_LEADERLESS
                                                            : harmless;
-        goal = goal_of_subject(search.run, &subject, &limit, harmless);
+        goal = goal_of_subject(search.base, &subject, &limit, harmless);
     }
     if (goal.gauge != GAUGE_NOTHING) {
         plan_reruns_and_run_baseline(&search, goal, harmless);
         const struct score *before = advice->before.scores;
         advice->is_ordinary_failover = search.goal.harm == HARM_COUNT && before->ordinary &&
                                        before->decided && !before->missed && !limit.check;
-        find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
+        find_necessary_faults(explain, advice, search.base, search.budget / 100 * CAUSE_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {
-        struct fixes singles = list_candidate_fixes(search.run, &advice->trials.goal);
-        try_fixes_on_few_seeds(&search, &singles, SINGLES_SHARE);
+        struct fixes singles = list_candidate_fixes(search.base, &advice->trials.goal);
+        advice->untried += try_fixes_on_few_seeds(advice, &singles, search.budget);
         try_fix_combinations(&search);
-        try_fixes_on_few_seeds(&search, &advice->undoings, 100);
+        advice->untried += try_fixes_on_few_seeds(advice, &advice->undoings, UINT64_MAX);
         confirm_fixes(&search);
         add_conditions_as_causes(advice);
     }
     measure_preventions(advice);
+    run_free(search.staged);
     run_free(search.run);
 }
 

@@ -6,6 +6,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/base/rng.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/study/batch/batch.h"
 
 /* ---- variants ---- */
@@ -20,6 +21,12 @@ void variant_append_changes(struct trial_variant *variant, const struct trial_va
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b)
 {
     return strcmp(strs_join(a->sets, "\n"), strs_join(b->sets, "\n")) == 0;
+}
+
+struct trial_variant without_incident(const struct scenario *scenario)
+{
+    const uint32_t roles = KEYS_OF_INCIDENT | KEY_EXCUSE | KEY_LENGTH;
+    return (struct trial_variant){.sets = changes_removing_keys(scenario, roles)};
 }
 
 bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
@@ -53,12 +60,6 @@ uint32_t timeline_count(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->item_count; i++)
         count += !scenario->items[i].chaos;
     return count;
-}
-
-bool is_setup_entry(const struct item *entry)
-{
-    return action_does(entry->action, EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
-                                          EFFECT(PROPOSES) | EFFECT(HEALS));
 }
 
 /* ---- the scenario of a trial ---- */
@@ -241,44 +242,16 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
 
 /* ---- one trial ---- */
 
-/* Returns true if the fault is aimed at this node. A network fault is aimed at its smaller side. */
-static bool is_aimed_at(const struct deed *fault, uint32_t id)
+static struct score score_trial(const struct trials *trials, const struct run *run,
+                                const struct observed *seen)
 {
-    const struct raft_set ends[] = {fault->from, fault->to};
-    const struct raft_set *sides = fault->side_count ? fault->sides : ends;
-    uint32_t least = UINT32_MAX, own = UINT32_MAX;
-    for (uint32_t i = 0; i < (fault->side_count ? fault->side_count : countof(ends)); i++) {
-        uint32_t size = raft_set_count(&sides[i]);
-        least = size < least ? size : least;
-        own = size < own && raft_set_has(&sides[i], id) ? size : own;
-    }
-    return least ? own == least : raft_set_has(&fault->hit, id);
-}
-
-/* Counts the timed faults that fired or were skipped, and tracks the lowest number of voters. */
-static void track_actions_and_voter_count(void *state, const struct cluster_state *cluster,
-                                          const struct record *record)
-{
-    struct observed *seen = state;
-    if (record->kind != RECORD_MEMBERS) {
-        const struct item *entry = &cluster->scenario->items[record->index];
-        uint32_t leader = cluster_leader(cluster);
-        bool fired = record->kind == RECORD_ACTION_BEGIN;
-        if (!entry->at_given || is_setup_entry(entry))
-            return;
-        seen->fired += fired;
-        seen->skipped += !fired;
-        seen->on_leader += fired && leader && is_aimed_at(&cluster->deeds[record->value], leader);
-    } else if (record->value > 0 && record->value < seen->fewest_voters) {
-        seen->fewest_voters = (uint32_t)record->value;
-    }
-}
-
-static void attach_trial_observer(void *context, const struct cluster_state *cluster)
-{
-    cluster_subscribe(
-        cluster, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED, RECORD_MEMBERS),
-        (struct subscription){.observe = track_actions_and_voter_count, .state = context});
+    struct score score = score_of(run, &trials->goal);
+    score.json_size = harm_size_of(run, &trials->worst_harm);
+    score.seen = *seen;
+    /* A roll that waits for ever avoids its outages, but only by leaving its work undone. */
+    if (run->cluster->health_wait.is_overdue)
+        score.harms |= HARM_BIT(step_unfinished);
+    return score;
 }
 
 /* Runs the changed scenario once, as rerun `number`, and returns its score. */
@@ -289,20 +262,15 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
     struct score score = {0};
     if (apply_variant(variant, trials->scenario, &scenario)) {
         uint64_t seed = prepare_trial(trials, number, &scenario);
-        struct observed seen = {.fewest_voters = raft_set_count(&scenario.members.voters)};
+        struct observed seen;
         disable_timeline_entries(&scenario, trials, variant);
         bool waits_longer = longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario);
         run_execute(run, &scenario, seed,
                     &(struct run_options){.event_limit = trials->event_limit,
                                           .yardstick = waits_longer ? trials->scenario : NULL,
-                                          .subscribe = attach_trial_observer,
+                                          .subscribe = observed_open,
                                           .context = &seen});
-        score = score_of(run, &trials->goal);
-        score.json_size = harm_size_of(run, &trials->worst_harm);
-        score.seen = seen;
-        /* A roll that waits for ever avoids its outages, but only by leaving its work undone. */
-        if (run->cluster->health_wait.is_overdue)
-            score.harms |= HARM_BIT(step_unfinished);
+        score = score_trial(trials, run, &seen);
     }
     scenario_close(&scenario);
     return score;
@@ -366,6 +334,19 @@ static void reserve_scores(struct trial_variant *variant, uint32_t count)
     while (variant->score_room < count)
         variant->scores =
             str_scope_grow(variant->scores, variant->score_room++, sizeof(struct score));
+}
+
+void trials_adopt_run(const struct trials *trials, struct trial_variant *baseline,
+                      const struct run *run, const struct observed *seen)
+{
+    /* A trial's entries are optional. It may then end at another time, and have other harms. */
+    bool differs = run->end == RUN_MISSED_TARGET || run_extra_time_ns(run) ||
+                   run->account.harms & (HARM_BIT(step_unfinished) | HARM_BIT(fault_not_fired));
+    for (uint32_t i = 0; i < run->scenario->item_count; i++)
+        differs |= was_only_a_repair(trials, &run->scenario->items[i]);
+    reserve_scores(baseline, 1);
+    if (!differs)
+        baseline->scores[baseline->tried++] = score_trial(trials, run, seen);
 }
 
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count)

@@ -3,6 +3,7 @@
 #ifndef SIM_EXPLAIN_TRIALS_TRIAL_H
 #define SIM_EXPLAIN_TRIALS_TRIAL_H
 
+#include "sim/explain/observed.h"
 #include "sim/explain/summary.h"
 #include "sim/explain/trials/limit.h"
 #include "sim/observe/run/run.h"
@@ -33,13 +34,6 @@ struct goal {
 };
 
 enum { WAIT_GROUPS = 8 };
-
-/* What a trial counts while its run is in progress. Only faults with an "at" time count. */
-struct observed {
-    uint32_t fired, skipped; /* faults that began, and faults that found no target */
-    uint32_t on_leader;      /* how many of the fired faults were aimed at the Raft leader */
-    uint32_t fewest_voters;  /* the lowest number of voters at any time */
-};
 
 /* The result of one run. */
 struct score {
@@ -148,6 +142,8 @@ struct trial_variant {
 /* Appends the changes of `more`. */
 void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more);
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b);
+/* Returns the changes that keep only the cluster and its clients, to test them on other faults. */
+struct trial_variant without_incident(const struct scenario *scenario);
 /* Applies the variant to the scenario, and returns false if the result is invalid. The caller
  * closes `changed` either way. */
 bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
@@ -159,9 +155,6 @@ void add_rerun_command_line(const struct explain *explain, const struct trial_va
 /* Returns the number of timeline entries, which is also the index for appending one. Random (chaos)
  * faults do not count. */
 uint32_t timeline_count(const struct scenario *scenario);
-/* Returns true if the timeline entry breaks nothing, and so is not a fault: it forces a campaign,
- * sets a timeout, proposes commands or heals other faults. */
-bool is_setup_entry(const struct item *entry);
 
 /* ---- trials (trial.c) ---- */
 
@@ -178,8 +171,9 @@ struct trials {
     uint32_t first_leader; /* the node to elect first; 0 for any */
     uint64_t moved_ns;     /* the maximum random delay added to the start of faults and clients */
     uint32_t jobs;
-    uint64_t event_limit;                  /* the limit for one run */
-    uint64_t spent;                        /* events of all runs so far */
+    uint64_t event_limit; /* the limit for one run */
+    uint64_t spent;       /* events of all runs so far */
+    bool check_undecided; /* a run that checks the cost of the current fix gave no result */
     const struct cluster_state *explained; /* the run that is explained, or NULL */
     struct goal worst_harm; /* the goal_of that run, by which JSON measures the harm */
 };
@@ -194,6 +188,9 @@ static inline bool trial_has_random_first_leader(uint32_t number)
 {
     return number > 0 && number % 4 == 0;
 }
+/* Takes the finished `run` of the unchanged scenario as trial 0, unless a rerun could differ. */
+void trials_adopt_run(const struct trials *trials, struct trial_variant *baseline,
+                      const struct run *run, const struct observed *seen);
 /* Reruns the changed scenario on further seeds, until variant->scores has `count` scores. */
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count);
 /* Reruns each changed scenario in `variants` on the same seeds as `baseline`, the unchanged

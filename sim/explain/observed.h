@@ -1,0 +1,20 @@
+/* Counts what a run's faults hit, so that explain compares only runs with the same faults. */
+#ifndef SIM_EXPLAIN_OBSERVED_H
+#define SIM_EXPLAIN_OBSERVED_H
+
+#include "sim/cluster/state.h"
+
+/* Only faults with an "at" time count. */
+struct observed {
+    uint32_t fired, skipped; /* faults that began, and faults that found no target */
+    uint32_t on_leader;      /* how many of the fired faults were aimed at the Raft leader */
+    uint32_t fewest_voters;  /* the lowest number of voters at any time */
+};
+
+/* Fills in the struct observed at `context` while the run is in progress. */
+void observed_open(void *context, const struct cluster_state *cluster);
+/* Returns true if the timeline entry breaks nothing, and so is not a fault: it forces a campaign,
+ * sets a timeout, proposes commands or heals other faults. */
+bool is_setup_entry(const struct item *entry);
+
+#endif

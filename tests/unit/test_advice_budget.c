@@ -1,0 +1,124 @@
+/* Tests how the search for advice spends its budget, and what it concludes when that runs out. */
+#include <string.h>
+
+#include "sim/explain/watch.h"
+#include "tests/unit/advised.h"
+#include "tests/unit/unit.h"
+
+#define ETCD "'duration': '20s', " PRESET("etcd-3.5", "")
+
+/* clang-format off */
+
+/* A wiped broker is still copying when its partner stops. The budget covers about twelve runs. */
+#define REBUILD \
+    "'duration': '150s', 'cluster': {'nodes': 7, 'controllers': 3, 'raft': {'preset': " \
+    "'kraft-3.9'}}, 'network': {'transport': 'tcp', 'interfaces': [{'bandwidth': '16Mbit/s'}]}, " \
+    "'topics': [{'name': 't', 'partitions': 4, 'replication_factor': 2}], " \
+    "'clients': [{'produce': {'topic': 't', 'every': '100ms', 'size': '80kB'}}]" \
+    TIMELINE(AT("90s", "wipe", "n1") AND FOR("105s", "stop", "n2", "30s"))
+
+/* clang-format on */
+
+TEST(a_long_run_gets_its_cause_and_the_fixes_that_concern_its_subject)
+{
+    struct advised *it = advised_run(REBUILD);
+    struct advice advice;
+    bool adds_replica = false;
+    advice_find(&it->explain, &advice);
+    ck_assert_msg(advice.untried, "the budget must be too small for all fixes");
+    ck_assert(!advice.partly_known);
+    assert_says("the cause", strs_join(advice.necessary, "; "), "n1 ... n2");
+    for (const struct fix *fix = advice.fixes.items; fix < advice.fixes.items + advice.fixes.count;
+         fix++) {
+        assert_says("no run is spent on the controllers", advised_changes(fix), "!cluster.raft");
+        adds_replica |=
+            fix->helps && strcmp(advised_changes(fix), "topics[0].replication_factor=3") == 0;
+    }
+    ck_assert(adds_replica);
+    advice_close(&advice);
+    advised_free(it);
+}
+END_TEST
+
+TEST(more_seeds_allow_more_reruns_of_any_length)
+{
+    ck_assert_uint_eq(least_reruns(1), 12);
+    ck_assert_uint_eq(least_reruns(20), 12);
+    ck_assert_uint_eq(least_reruns(100), 60);
+    ck_assert_uint_eq(least_reruns(1000), 600);
+    ck_assert_uint_ge(least_reruns(UINT64_MAX), 600);
+}
+END_TEST
+
+static const struct {
+    const char *claim, *scenario;
+    bool is_adopted;
+} baselines[] = {
+    {"a failover", ETCD THEN(AT("1s", "crash", "leader")), true},
+    {"a change of members", ETCD THEN(AT("2s", "remove-node", "n3")), true},
+    {"a partition's failover",
+     KAFKA(5, REPLICAS(2, 1)) PRODUCER("") TIMELINE(FOR("5s", "stop", "n1", "5s")), true},
+    {"a fault without a target", ETCD TIMELINE(AT("1ms", "crash", "leader")), false},
+    {"an unfinished operation", ETCD THEN(CRASH("'n2', 'n3'") AND AT("5s", "remove-node", "n3")),
+     false},
+};
+
+TEST_EACH(the_explained_run_replaces_only_a_rerun_that_equals_it, 0, countof(baselines))
+{
+    struct advised *it = advised_run(baselines[_i].scenario);
+    const struct goal goal = goal_of(it->run, GAUGE_LEADERLESS);
+    struct trials trials = {
+        &it->scenario,     goal, it->run->seed, .jobs = 1, .explained = it->run->cluster,
+        .worst_harm = goal};
+    struct trial_variant adopted = {0}, rerun = {0};
+    trials_adopt_run(&trials, &adopted, it->run, &it->watch->observed);
+    ck_assert_msg(adopted.tried == baselines[_i].is_adopted, "%s", baselines[_i].claim);
+    trials_run(&trials, &adopted, 1);
+    ck_assert_uint_eq(trials.spent, baselines[_i].is_adopted ? 0 : adopted.scores->events);
+    trials_run(&trials, &rerun, 1);
+    const struct score *a = adopted.scores, *b = rerun.scores;
+    ck_assert(a->hash == b->hash && a->harms == b->harms && a->amount == b->amount);
+    ck_assert(a->events == b->events && a->json_size == b->json_size);
+    ck_assert_mem_eq(&a->seen, &b->seen, sizeof a->seen);
+    advised_free(it);
+}
+END_TEST
+
+#define TWO_ZONES                                                                                  \
+    "'duration': '10s', 'cluster': {'nodes': 3, 'zones': {'a': ['n1', 'n2'], 'b': ['n3']}, "       \
+    "'raft': {'preset': 'etcd-3.5'}}"
+
+static const struct {
+    const char *claim, *scenario;
+    uint64_t event_limit;
+    bool is_undecided;
+} checks[] = {
+    {"a limit that stops the checks", TWO_ZONES, 10, true},
+    {"a limit that does not", TWO_ZONES, 1000000, false},
+    {"the scenario's own limit does not apply", TWO_ZONES ", 'max_events': 100", 1000000, false},
+    {"nor do its checks",
+     TWO_ZONES ", 'windows': {'late': ['8s', '10s']}, "
+               "'sweep': {'expect': {'availability.mean@late': '>= 50%'}}",
+     1000000, false},
+};
+
+TEST_EACH(a_check_that_gives_no_result_says_so, 0, countof(checks))
+{
+    struct advised *it = advised_run(checks[_i].scenario);
+    const struct trials trials = {&it->scenario, .goal.harm = HARM_COUNT, .seed = 1, .jobs = 1,
+                                  .event_limit = checks[_i].event_limit};
+    struct advice advice = {.scenario = it->scenario, .trials = trials};
+    struct fix setting = {.is_setting = true};
+    fix_set(&setting, "cluster.raft.pre_vote=false");
+    ck_assert(!harms_routines(&advice, &setting));
+    ck_assert_msg(advice.trials.check_undecided == checks[_i].is_undecided, "%s", checks[_i].claim);
+
+    struct score score = {0};
+    struct fix layout = {.variant.scores = &score};
+    fix_set(&layout, "cluster.nodes=5");
+    advice.trials = trials;
+    find_fatal_zone(&advice.trials, it->run, &layout);
+    ck_assert_msg(advice.trials.check_undecided == checks[_i].is_undecided, "%s", checks[_i].claim);
+    advised_free(it);
+}
+END_TEST
