@@ -9,7 +9,6 @@
 #include "sim/base/input.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/groups.h"
-#include "sim/scenario/key_roles.h"
 #include "sim/scenario/measurement.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/time_scale.h"

@@ -196,6 +196,23 @@ enum { OBJECTIVES_MAX = 16 }; /* bounds of all objectives together */
 enum { WINDOWS_MAX = 100 };
 bool objective_is_needless(const struct expectation *objective);
 
+/* What a top-level key is for. Its row in scenario_fields gives it exactly one role. */
+enum key_role {
+    KEY_LABEL = 1 << 0,        /* names or describes the file */
+    KEY_REFERENCE = 1 << 1,    /* a real cluster's figures, which are printed beside the results */
+    KEY_SEED = 1 << 2,         /* selects the random draws */
+    KEY_LENGTH = 1 << 3,       /* sets how much is simulated */
+    KEY_CLUSTER = 1 << 4,      /* the servers, their hardware and their data */
+    KEY_LOAD = 1 << 5,         /* the clients */
+    KEY_FAULT = 1 << 6,        /* faults and operations */
+    KEY_STOP = 1 << 7,         /* ends the run when something has happened */
+    KEY_CHECK = 1 << 8,        /* the checks of each run, and the windows that checks refer to */
+    KEY_SWEEP = 1 << 9,        /* the seeds and checks of a sweep */
+    KEY_REQUIREMENT = 1 << 10, /* what the user requires of the cluster under any faults */
+    KEY_EXCUSE = 1 << 11,      /* the harms that these faults are expected to cause */
+    KEY_SAFETY = 1 << 12,      /* the safety rules whose violation does not stop the run */
+};
+
 /* Names of safety rules or of harms: sim/observe/run/expectation.c knows and checks them. */
 struct given_name {
     struct place place;

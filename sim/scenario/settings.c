@@ -1,5 +1,4 @@
 #include "sim/scenario/settings.h"
-#include "sim/scenario/key_roles.h"
 #include "sim/scenario/time_scale.h"
 
 #include <stdlib.h>
@@ -492,13 +491,14 @@ void settings_tree(struct json *json, const struct settings *settings)
 /* {"cluster": {"nodes": 3}}, and perhaps a seed and what is for people and editors. */
 static bool says_nodes_only(const cJSON *plan)
 {
+    static const char *const others[] = {"$schema", "name", "description", "seed"};
     const cJSON *cluster = json_member(plan, "cluster");
     if (!cJSON_IsObject(plan) || !json_member(cluster, "nodes") || cluster->child->next)
         return false;
-    for (const cJSON *member = plan->child; member; member = member->next)
-        if (member != cluster && !key_has_role(member->string, KEY_LABEL | KEY_SEED))
-            return false;
-    return true;
+    size_t count = 1;
+    for (size_t i = 0; i < countof(others); i++)
+        count += json_member(plan, others[i]) != NULL;
+    return (size_t)cJSON_GetArraySize(plan) == count;
 }
 
 /* The ending says whether it is JSON or YAML; without one, the text's beginning does. */

@@ -26,7 +26,7 @@ enum { SEEDS_BUDGETED_MAX = 10000 }; /* so that the budget cannot overflow */
 /* The budget is spent in order: on the cause, single fixes, pairs, and more seeds. These are the
  * percentages that may be spent once the cause is known, and once the pairs are tried. */
 enum { CAUSE_SHARE = 50, PAIRS_SHARE = 70 };
-enum { SCREENING_TRIALS = 4, FIRSTS_MAX = 4 };
+enum { SCREENING_TRIALS = 4, FIRSTS_MAX = 4, LAST_TURN = 2 };
 /* A rerun is stopped once it costs this many times as much as the run without a fix. */
 enum { EVENTS_TIMES = 6 };
 
@@ -310,14 +310,11 @@ static bool concerns_subject(const struct advice *advice, const struct fix *fix)
            concerns_brokers(&advice->scenario, fix);
 }
 
-/* The order in which fixes are tried. The removal of a condition may also reveal the cause. */
-enum turn { TURN_CONDITION, TURN_SUBJECT, TURN_OTHER, TURN_COUNT };
-
-static enum turn turn_of(const struct advice *advice, const struct fix *fix)
+/* Returns when to try the fix, from 0 to LAST_TURN. One that removes a condition goes first,
+ * because it may also reveal the cause. Pairs keep their order. */
+static uint32_t turn_of(const struct advice *advice, const struct fix *fix)
 {
-    if (!concerns_subject(advice, fix))
-        return TURN_OTHER;
-    return fix->condition ? TURN_CONDITION : TURN_SUBJECT;
+    return fix->second || !concerns_subject(advice, fix) ? LAST_TURN : !fix->condition;
 }
 
 /* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Stops
@@ -326,7 +323,7 @@ static uint32_t try_fixes_on_few_seeds(struct advice *advice, struct fixes *fixe
 {
     struct trial_variant **variants = allocate(fixes->count, sizeof(struct trial_variant *));
     uint32_t count = 0, untried = 0;
-    for (enum turn turn = 0; turn < TURN_COUNT; turn++)
+    for (uint32_t turn = 0; turn <= LAST_TURN; turn++)
         for (struct fix *fix = fixes->items; fix < fixes->items + fixes->count; fix++)
             if (turn_of(advice, fix) == turn && !should_skip_fix(advice, fix))
                 variants[count++] = &fix->variant;
