@@ -84,9 +84,10 @@ TEST_EACH(the_explained_run_replaces_only_a_rerun_that_equals_it, 0, countof(bas
 }
 END_TEST
 
-#define TWO_ZONES                                                                                  \
-    "'duration': '10s', 'cluster': {'nodes': 3, 'zones': {'a': ['n1', 'n2'], 'b': ['n3']}, "       \
-    "'raft': {'preset': 'etcd-3.5'}}"
+#define ZONES(more)                                                                                \
+    "'duration': '60s', 'cluster': {'nodes': 3, 'zones': {'a': ['n1', 'n2'], 'b': ['n3']}, "       \
+    "'raft': {'preset': 'etcd-3.5'}" more "}"
+#define TWO_ZONES ZONES("")
 
 static const struct {
     const char *claim, *scenario;
@@ -96,7 +97,10 @@ static const struct {
     {"a limit that stops the checks", TWO_ZONES, 10, true},
     {"a limit that does not", TWO_ZONES, 1000000, false},
     {"the scenario's own limit does not apply", TWO_ZONES ", 'max_events': 100", 1000000, false},
-    {"nor do its checks",
+    {"a late node is awaited", ZONES(", 'overrides': {'n3': {'start': '55s'}}"), 1000000, false},
+    {"so is a late reader", TWO_ZONES ", 'clients': [{'read': {'every': '1s', 'from': '55s'}}]",
+     1000000, false},
+    {"the scenario's checks do not apply",
      TWO_ZONES ", 'windows': {'late': ['8s', '10s']}, "
                "'sweep': {'expect': {'availability.mean@late': '>= 50%'}}",
      1000000, false},

@@ -4,6 +4,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
+#include "sim/study/needless/quiet.h"
 
 /* A cost is reported if most of these seeds show it. One is enough if the fix changes nothing. */
 enum { SEEDS = 3 };
@@ -24,9 +25,12 @@ static struct trial_variant plan_routine(const struct scenario *scenario, enum r
                                          bool of_brokers, uint64_t pause_ns)
 {
     struct trial_variant plan = without_incident(scenario);
-    uint64_t start_ns = pause_ns, down_ns = max_u64(pause_ns, DOWN_LEAST_NS);
-    for (uint32_t i = 0; i < scenario->client_count; i++)
-        start_ns = max_u64(start_ns, scenario->clients[i].from_ns + pause_ns / 2);
+    uint64_t start_ns = last_node_start_ns(scenario) + pause_ns;
+    uint64_t down_ns = max_u64(pause_ns, DOWN_LEAST_NS);
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        start_ns = max_u64(start_ns, max_u64(client->from_ns, client->read.from_ns) + pause_ns / 2);
+    }
     uint64_t turn_ns = distribution_high(&scenario->startup) + pause_ns, turns = 1;
     struct strs steps = {0};
     if (routine == ROUTINE_ROLLING_RESTART) {
