@@ -492,6 +492,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         found->is_empty = !any;
         found->shape = lookup->shape;
         found->shape.is_foreign = !any;
+        memcpy(found->values, deployment->values, sizeof found->values);
         record_skipped_files(&files, &found->shape);
         text_add(&found->summary, "%s: %s", describe_files(lookup), summary);
     }

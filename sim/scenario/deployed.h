@@ -20,6 +20,7 @@ struct deployed_file {
     /* The file is not the system's. This is allowed only if the command line names the file. */
     bool is_empty;
     struct cluster_shape shape;
+    struct system_value values[SYSTEM_SETTINGS_MAX];
 };
 
 /* Replaces cluster.raft.settings, the path of a real system's configuration file, with the Raft

@@ -397,6 +397,8 @@ bool scenario_read(struct scenario *scenario, const char *file, const struct set
     if (scenario->deployed) {
         scenario->deployed_shape = allocate(1, sizeof deployed.shape);
         *scenario->deployed_shape = deployed.shape;
+        scenario->deployed_values = allocate(1, sizeof deployed.values);
+        memcpy(scenario->deployed_values, deployed.values, sizeof deployed.values);
     }
     json_close(&json);
     return ok;
@@ -466,5 +468,6 @@ void scenario_close(struct scenario *scenario)
     free(scenario->preset);
     free(scenario->deployed);
     free(scenario->deployed_shape);
+    free(scenario->deployed_values);
     *scenario = (struct scenario){0};
 }

@@ -259,6 +259,7 @@ struct scenario {
     char *deployed;          /* what was taken from which file (see deployed.h), or NULL */
     bool deployed_is_empty;
     struct cluster_shape *deployed_shape; /* what that file states, or NULL */
+    struct system_value *deployed_values; /* its values of the system's settings, or NULL */
     uint32_t one_way_link;  /* 1 + the first entry of network.links that may lack "both"; or 0 */
     bool names_leader_zone; /* some action has the target zone:leader */
     uint32_t zone_count;

@@ -94,7 +94,7 @@ bool system_can_change(const char *preset, const struct node_options *from,
             return false;
     }
     return !(changed & (TIMERS | COMPANIONS)) ||
-           system_start_verdict(preset, to, NULL) != SYSTEM_REFUSES;
+           system_start_verdict(preset, to, NULL, NULL) != SYSTEM_REFUSES;
 }
 
 bool system_can_change_raft_options(const char *preset, const struct raft_options *from,

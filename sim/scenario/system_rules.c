@@ -212,13 +212,16 @@ void options_to_setting_values(const char *preset, const struct node_options *op
 }
 
 enum system_start system_start_verdict(const char *preset, const struct node_options *options,
-                                       struct text *why)
+                                       const struct system_value *filed, struct text *why)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct start_check check;
     if (system_allows_any_option(preset))
         return SYSTEM_STARTS;
     options_to_setting_values(preset, options, values);
+    for (size_t i = 0; filed && i < system_setting_count(); i++)
+        if (setting_at(i)->controls & COMPANIONS && filed[i].given && !values[i].given)
+            values[i].number = filed[i].number;
     enum system_start start = system_check_would_start(preset, values, options, &check);
     if (why && start == SYSTEM_REFUSES)
         text_add(why, "%s", check.why.text);

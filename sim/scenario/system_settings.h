@@ -9,6 +9,8 @@
 
 /* ---- would it start? (system_rules.c) ---- */
 
+struct system_value;
+
 enum system_start {
     SYSTEM_STARTS,
     SYSTEM_NEEDS_MORE, /* starts only if a further setting is changed, such as TiKV's lease */
@@ -18,9 +20,10 @@ enum system_start {
 /* Checks whether the real system would start with these options. If not, and `why` is not NULL,
  * appends the violated constraint or the extra setting that is needed, such as
  * "raft-store-max-leader-lease = 180 ms or less". Advice and settings files are checked against the
- * same constraints. */
+ * same constraints. `filed` is NULL, or the values of a settings file. They supply the durations
+ * that the options do not hold, such as that lease. */
 enum system_start system_start_verdict(const char *preset, const struct node_options *options,
-                                       struct text *why);
+                                       const struct system_value *filed, struct text *why);
 
 /* ---- advice (system_changes.c) ---- */
 

@@ -1,18 +1,7 @@
 #include "sim/show/system.h"
 
-#include <string.h>
-
 #include "sim/scenario/system_settings.h"
 #include "sim/show/notes.h"
-
-/* Returns true if the user's settings file mentions `needed`, a setting without which the real
- * system does not start. Only the name is looked for: its value was checked when the file was
- * read. */
-static bool is_in_settings_file(const struct scenario *scenario, const char *needed)
-{
-    return scenario->deployed &&
-           strstr(scenario->deployed, str("%.*s", (int)strcspn(needed, " "), needed));
-}
 
 /* Timers that a library declares are not settings of the system, so its rules do not apply. */
 static bool has_own_timers(const struct node_plan *node)
@@ -26,10 +15,10 @@ static const char *start_problem(const struct scenario *scenario,
                                  const struct node_options *options, const char *node)
 {
     struct text reason = {0};
-    enum system_start start = system_start_verdict(scenario->preset, options, &reason);
+    enum system_start start =
+        system_start_verdict(scenario->preset, options, scenario->deployed_values, &reason);
     const char *why = str_take(&reason);
-    if (start == SYSTEM_STARTS ||
-        (start == SYSTEM_NEEDS_MORE && is_in_settings_file(scenario, why)))
+    if (start == SYSTEM_STARTS)
         return "";
     return str("%s would not start%s%s %s.", scenario->preset, IF(node, " on %s", node),
                start == SYSTEM_REFUSES ? ":" : " without", why);

@@ -19,6 +19,9 @@ refused "is not compared" "raft-store-max-leader-lease is 9000 ms" \
 expect "with a shorter lease it runs" 0 "$program" run "$crash" --set cluster.raft.settings="$folder/whole.toml"
 holds "without a warning" lacks "would not start"
 holds "but with what the preset leaves out" says "hibernating regions are not simulated"
+printf '[raftstore]\nraft-store-max-leader-lease = "9s"\n' >"$folder/lease.toml"
+"$program" run -v "$crash" --settings "$folder/lease.toml" --set cluster.raft.election_ticks=5 >"$folder/out"
+tells "a file's lease that is too long for the scenario's timeout is named" "would not start without raft-store-max-leader-lease = 4000 ms or less"
 
 expect "options that the system would refuse still run" 0 "$program" run "$crash" \
     --set cluster.raft.preset=pd --set cluster.raft.election_ticks=4

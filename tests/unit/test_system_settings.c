@@ -265,7 +265,8 @@ TEST(every_preset_is_valid_and_matches_the_default_settings_of_its_system)
         const struct raft_options *a = &options.raft;
         struct system_setup setup;
         struct error error = {0};
-        ck_assert_msg(system_start_verdict(preset, &options, NULL) == SYSTEM_STARTS, "%s", preset);
+        ck_assert_msg(system_start_verdict(preset, &options, NULL, NULL) == SYSTEM_STARTS, "%s",
+                      preset);
         ck_assert_msg(apply_settings(preset, "", &setup, &error), "%s", error.text);
         const struct raft_options *b = &setup.options.raft;
         ck_assert_msg(

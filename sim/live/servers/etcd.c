@@ -32,7 +32,7 @@ static bool etcd_accepts_timeouts(const struct node_options *options, const char
                                   struct error *error)
 {
     struct text why = {0};
-    bool starts = system_start_verdict("etcd-3.5", options, &why) == SYSTEM_STARTS;
+    bool starts = system_start_verdict("etcd-3.5", options, NULL, &why) == SYSTEM_STARTS;
     *key = options->raft.tick_ns % NS_PER_MS ? "tick" : "election_ticks";
     if (!starts)
         refuse(error, "etcd would not start: %s", text_of(&why));

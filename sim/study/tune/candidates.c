@@ -83,7 +83,7 @@ static struct raft_options with_timeout(const struct scenario *scenario,
 
 static bool is_refused(const char *preset, const struct raft_options *timers)
 {
-    return system_start_verdict(preset, &(struct node_options){.raft = *timers}, NULL) ==
+    return system_start_verdict(preset, &(struct node_options){.raft = *timers}, NULL, NULL) ==
            SYSTEM_REFUSES;
 }
 
