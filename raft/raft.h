@@ -511,6 +511,7 @@ struct raft_output {
     enum raft_end end;
     char failure[200];        /* FAILED: what it did, for a person */
     uint8_t own_from, own_to; /* the part of `failure` that the library wrote itself, or 0 and 0 */
+    uint8_t output_from;      /* where `failure` goes on to quote its last output, or 0 */
 };
 
 /* Appends a message with `body_size` bytes of body, zeroed (rounded up to 8). The pointer is good

@@ -123,7 +123,7 @@ __attribute__((format(printf, 2, 3))) static void fail_node(struct library_node 
     if (node->failed)
         return;
     node->failed = true;
-    node->output->own_from = node->output->own_to = 0;
+    node->output->own_from = node->output->own_to = node->output->output_from = 0;
     va_start(arguments, format);
     vsnprintf(node->output->failure, sizeof node->output->failure, format, arguments);
     va_end(arguments);
@@ -1058,6 +1058,7 @@ static void add_last_output(const struct library_node *node, struct raft_output 
     struct text text = {0};
     if (!*line)
         return;
+    size_t before = strlen(output->failure);
     text_add(&text, "%s; its last output: \"", output->failure);
     size_t quote = text.count - 1;
     text_escape(&text, line);
@@ -1066,8 +1067,10 @@ static void add_last_output(const struct library_node *node, struct raft_output 
     while (size > 0 && (text.data[size] & 0xc0) == 0x80) /* do not split a UTF-8 character */
         size--;
     snprintf(output->failure, sizeof output->failure, "%.*s", (int)size, text.data);
-    if (quote < size)
+    if (quote < size) {
         mark_quoted_text(output, quote);
+        output->output_from = (uint8_t)before;
+    }
     text_close(&text);
 }
 

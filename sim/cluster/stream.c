@@ -204,18 +204,32 @@ void cluster_store_violation(const struct cluster_state *cluster, const char *ru
     sentence_copy(judge->sentence, str_take(&sentence));
 }
 
+struct judge *cluster_user_code_failed(const struct cluster_state *cluster, uint32_t id,
+                                       const char *who, const char *what)
+{
+    struct judge *judge = add_violation(cluster, LIBRARY_FAILED);
+    if (!judge)
+        return NULL;
+    *judge = (struct judge){.broken = true, .rule = LIBRARY_FAILED, .at_ns = cluster->now_ns};
+    raft_set_add(&judge->nodes, id);
+    IN_OWN_SCOPE(sentence_copy(judge->detail, str("%s %s", who, what)));
+    sentence_copy(judge->sentence, judge->detail);
+    judge->what_from = (uint16_t)(strlen(who) + 1);
+    judge->what_to = (uint16_t)strlen(judge->detail);
+    return judge;
+}
+
 void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
                             const struct raft_output *output)
 {
-    struct judge *judge = &cluster->stream->judge;
-    const char *name = node_name(cluster, id);
-    bool first = !judge->broken;
-    cluster_break(cluster, LIBRARY_FAILED, id, 0, "%s %s", name, output->failure);
-    if (!first || output->own_to == 0)
+    struct judge *judge =
+        cluster_user_code_failed(cluster, id, node_name(cluster, id), output->failure);
+    if (judge != &cluster->stream->judge || output->own_to == 0)
         return;
-    size_t size = strlen(judge->detail), before = strlen(name) + 1;
-    judge->own_from = (uint16_t)min_u64(before + output->own_from, size);
-    judge->own_to = (uint16_t)min_u64(before + output->own_to, size);
+    judge->own_from = (uint16_t)min_u64(judge->what_from + output->own_from, judge->what_to);
+    judge->own_to = (uint16_t)min_u64(judge->what_from + output->own_to, judge->what_to);
+    if (output->output_from)
+        judge->what_to = (uint16_t)min_u64(judge->what_from + output->output_from, judge->what_to);
 }
 
 bool only_elector_is_user_code(const struct scenario *scenario)

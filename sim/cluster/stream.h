@@ -35,6 +35,9 @@ struct judge {
     /* The byte range of `detail` that holds an error message written by the user's library. Both
      * are 0 if there is no such message. */
     uint16_t own_from, own_to;
+    /* For LIBRARY_FAILED, the byte range of `detail` that says what the user's code did. It leaves
+     * out the node's name and the quoted output. */
+    uint16_t what_from, what_to;
 };
 
 /* True if the run stopped because the user's code failed, rather than at a safety rule. */
@@ -146,6 +149,10 @@ void cluster_store_violation(const struct cluster_state *cluster, const char *ru
         str_scope_end(own_scope);                                                                  \
     } while (0)
 #define cluster_break(...) IN_OWN_SCOPE(cluster_store_violation(__VA_ARGS__))
+/* Reports that the user's code on node `id` has failed, in the sentence "WHO WHAT". Returns the
+ * report, or NULL if it was not stored. */
+struct judge *cluster_user_code_failed(const struct cluster_state *cluster, uint32_t id,
+                                       const char *who, const char *what);
 /* Reports that the node's library has failed (RAFT_FAILED). */
 void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
                             const struct raft_output *output);

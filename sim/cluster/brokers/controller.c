@@ -93,8 +93,9 @@ void broker_tell(struct world *world, struct node *node, struct elector_input in
     for (size_t at = 0; at < output->log_size; at += strlen(output->log + at) + 1)
         cluster_log(&world->state, node->state.id, output->log + at);
     if (output->failure)
-        cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "%s's elector %s",
-                      node_name(&world->state, node->state.id), output->failure);
+        IN_OWN_SCOPE(cluster_user_code_failed(&world->state, node->state.id,
+                                              str("%s's", node_name(&world->state, node->state.id)),
+                                              str("elector %s", output->failure)));
     if (brokers->own)
         own_elector_answered(world, node, &input, output);
     for (uint32_t i = 0; i < output->note_count; i++)

@@ -211,8 +211,8 @@ static void record_unexpected_exit(struct live *live, const struct lab_event *ev
     snprintf(unexpected->words, sizeof unexpected->words, "%.*s%s", (int)size, words,
              words[size] ? ".." : "");
     if (server_reports_steps(live->plan.server))
-        cluster_break(&live->world->state, LIBRARY_FAILED, event->host, 0, "%s %s",
-                      process_name(live, event->host), unexpected->words);
+        cluster_user_code_failed(&live->world->state, event->host, process_name(live, event->host),
+                                 unexpected->words);
     node_panic(live->world, event->host, CRASH_EXITED);
 }
 

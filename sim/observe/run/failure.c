@@ -76,7 +76,7 @@ static void append_library_failure_key(const struct judge *judge, struct text *k
     enum { KEY_BYTES = 80 };
     /* If the library wrote no message, use raftsim's description without the leading node name. */
     const char *detail = judge->detail;
-    const char *at = detail + (judge->own_to ? judge->own_from : strcspn(detail, " "));
+    const char *at = detail + (judge->own_to ? judge->own_from : judge->what_from);
     const char *end = detail + (judge->own_to ? judge->own_to : strlen(detail));
     append_without_numbers(at + (*at == ' '), end, KEY_BYTES, key);
 }

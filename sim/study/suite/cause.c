@@ -98,9 +98,7 @@ static const char *own_message(const struct run *run, const struct judge *judge)
 /* Returns raftsim's description of the failure, without the node's name and the quoted output. */
 static const char *crash_description(const struct judge *judge)
 {
-    const char *words = judge->detail + strcspn(judge->detail, " ");
-    words += *words == ' ';
-    return str("%.*s", (int)(judge->own_to ? strcspn(words, ";") : strlen(words)), words);
+    return str("%.*s", judge->what_to - judge->what_from, judge->detail + judge->what_from);
 }
 
 static void add_violation(struct run_causes *causes, const struct run *run,
