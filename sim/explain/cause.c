@@ -318,7 +318,7 @@ const char *cause_text(const struct explain *explain, uint32_t outage_index)
     /* The cause names a kind of fault. The leader's observed state tells what that fault did. */
     const struct episode *outage = &explain->page.episodes[outage_index];
     if (outage->cause == CAUSE_START)
-        return cause_info(CAUSE_START)->clause;
+        return "the cluster started";
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     bool has_working_quorum = former->quorum && !raft_set_count(&former->hung);
     bool writes = former->silent || raft_set_has(&former->hung, outage->lost);
@@ -408,37 +408,4 @@ const char *challenger_text(const struct explain *explain, uint32_t outage_index
            str_at(explain->page.campaigns[first].at_ns));
     const char *timer = timer_duration_text(explain, first);
     return SENTENCES(str("%s%s.", started, since), timer);
-}
-
-/* ---- all outages ---- */
-
-const char *most_frequent_cause_text(const struct explain *explain)
-{
-    enum { MANY = 3 };
-    uint32_t counts[CAUSE_COUNT] = {0}, most = CAUSE_START;
-    uint64_t longest_ns = 0;
-    for (uint32_t i = 1; i < explain->page.episode_count; i++) {
-        uint32_t cause = explain->page.episodes[i].cause;
-        /* The clause of this cause says "deposed", which is untrue of a leader that stalled. */
-        if (cause == CAUSE_UNPLANNED && explain->page.episodes[i].awaited != AWAITED_NOTHING)
-            continue;
-        /* Nor was a leader blocked that exited on a failed write. */
-        if (fault_has_any_effect(fault_causing_outage(explain, &explain->page.episodes[i]),
-                                 EFFECT(FAILS_WRITES)))
-            continue;
-        uint64_t held_ns =
-            cause == CAUSE_DISK ? write_duration_ns(explain, &explain->watch->lost_leaders[i]) : 0;
-        most = ++counts[cause] > counts[most] ? cause : most;
-        longest_ns = held_ns > longest_ns ? held_ns : longest_ns;
-    }
-    if (counts[most] < MANY)
-        return "";
-    const char *which = counts[most] == explain->page.episode_count - 1
-                            ? "every outage"
-                            : str("%s of the outages", str_count(counts[most]));
-    if (most == CAUSE_CRASH)
-        return str("In %s, the leader %s.", which,
-                   describe_how_processes_ended(ways_leader_processes_ended(explain->run)));
-    return str("In %s, %s%s.", which, cause_info(most)->clause,
-               IF(most == CAUSE_DISK, ", for up to %s", str_span(longest_ns)));
 }

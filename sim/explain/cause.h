@@ -27,9 +27,6 @@ bool is_fault_evident(const struct explain *explain, const struct episode *outag
                       const struct deed *fault);
 /* Says when and how the outage began. If that describes a fault, cites its line in the scenario. */
 const char *cause_with_fault_text(const struct explain *explain, uint32_t outage_index);
-/* Returns a sentence about the most frequent cause of outages, if it occurred three times or more.
- */
-const char *most_frequent_cause_text(const struct explain *explain);
 
 /* ---- missed latency expectations (latency.c) ---- */
 

@@ -60,12 +60,17 @@ const char *delay_phrase_text(const struct explain *explain, const struct messag
     return JOIN(" ", fate, IF(stall->detail == STALL_NONE, "when its connection closed"));
 }
 
-const char *delayed_message_text(const struct explain *explain, const struct message_wait *wait)
+const char *delayed_message_clause(const struct explain *explain, const struct message_wait *wait)
 {
-    return IF(wait, "The %s that %s sent to %s %s%s.", message_noun(wait->stall.message).text,
+    return IF(wait, "The %s that %s sent to %s %s%s", message_noun(wait->stall.message).text,
               name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
               IF(wait->stall.detail != STALL_NONE, "at %s ", str_at(wait_sent_ns(wait))),
               delay_phrase_text(explain, wait));
+}
+
+const char *delayed_message_text(const struct explain *explain, const struct message_wait *wait)
+{
+    return IF(wait, "%s.", delayed_message_clause(explain, wait));
 }
 
 const struct message_wait *ignore_delay_if_partitioned(const struct explain *explain,

@@ -25,6 +25,8 @@ const struct message_wait *ignore_delay_if_partitioned(const struct explain *exp
 const char *delay_phrase_text(const struct explain *explain, const struct message_wait *wait);
 /* Returns a full sentence about the delayed message. Returns "" if `wait` is NULL. */
 const char *delayed_message_text(const struct explain *explain, const struct message_wait *wait);
+/* The same without the full stop. */
+const char *delayed_message_clause(const struct explain *explain, const struct message_wait *wait);
 
 /* Explains how TCP affected the outage: describes the failed connection attempts, or else the
  * delayed message that cost a healthy leader its leadership, or else one that the new leader waited

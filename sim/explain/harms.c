@@ -138,7 +138,8 @@ static bool is_harm_explained_elsewhere(const struct explain *explain, enum harm
     if (id == HARM_client_outage)
         return longest_unexplained_wait(explain->run) || measures_of_topics(explain->run->measures);
     if (id == HARM_data_lost)
-        return stream_find_loss(explain->cluster->stream) || count_lost_records(explain) > 0;
+        return stream_find_loss(explain->cluster->stream) ||
+               measured_count(explain, "produce.lost") > 0;
     if (id == HARM_wrong_model)
         return true; /* the note below the verdict explains it */
     if (id == HARM_followers_behind)

@@ -5,12 +5,7 @@
 
 uint64_t leaderless_ns_during(const struct run *run, struct interval time)
 {
-    const struct episode *outages;
-    uint32_t count = measures_episodes(run->measures, &outages);
-    uint64_t sum_ns = 0;
-    for (uint32_t i = 0; i < count && outages[i].begin_ns < time.to_ns; i++)
-        sum_ns += interval_overlap_ns(time, outages[i].begin_ns, outages[i].end_ns);
-    return sum_ns;
+    return leaderless_within(run->measures, time, false).total_ns;
 }
 
 /* Returns true if the client waited much longer than the cluster was leaderless. First subtracts

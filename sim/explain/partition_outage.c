@@ -189,24 +189,6 @@ static const char *story_outage_text(const struct explain *explain,
                      failover ? no_controller_text(explain, failover) : "");
 }
 
-/* Says so if the lost leader's session expired late, because a new controller renewed it. */
-static const char *new_controller_text(const struct explain *explain,
-                                       const struct told_partition *told)
-{
-    const struct brokers_seen *seen = &explain->watch->brokers;
-    for (const struct fencing *one = seen->fencings; one < seen->fencings + seen->fencing_count;
-         one++) {
-        const struct isr_change *state = isr_at(seen->isr, told->index, one->at_ns);
-        if (one->reason == METADATA_FENCED && one->heard_ns == NS_MAX && state &&
-            state->agreed == one->broker && one->at_ns <= told->time.to_ns &&
-            one->controller_elected_ns > told->time.from_ns)
-            return str(
-                "The controller was lost too, and the new one restarted %s's session timeout.",
-                name_of(explain, one->broker));
-    }
-    return "";
-}
-
 /* Returns true if the sentence on the outage dates the part too. */
 static bool outage_is_part(const struct told_partition *told)
 {
@@ -293,10 +275,9 @@ static const char *other_partitions_text(const struct explain *explain,
 
 const char *story_summary(const struct explain *explain, const struct told_partition *told)
 {
-    uint64_t given_up = explain->watch->brokers.deliveries.given_up_count;
+    uint64_t given_up = measured_count(explain, "produce.unknown");
     bool is_only_outage = !told->part.kind && told->has_outage;
-    return SENTENCES(part_and_outage_text(explain, told), new_controller_text(explain, told),
-                     second_outage_text(explain, told),
+    return SENTENCES(part_and_outage_text(explain, told), second_outage_text(explain, told),
                      is_brief(explain) ? "" : other_partitions_text(explain, told, true),
                      other_partitions_text(explain, told, false),
                      longest_wait_text(explain, is_only_outage ? outage_part(explain->run->measures,

@@ -56,7 +56,6 @@ static void find_decision(const struct explain *explain, const struct index *ind
         if (decision->note) {
             group->note = decision->detail;
             group->notes++;
-            group->elector = group->elector ? group->elector : decision->elector;
         } else if (decision->at_ns == episode->decided_ns) {
             group->reason = decision->detail;
             group->elector = decision->elector;
@@ -132,9 +131,9 @@ static const char *decided_text(const struct explain *explain, const struct grou
                            " after %s", span_range_text(group->detection));
     return SENTENCES(IF(group->reason != NO_DETAIL, "The %s %s made its decision%s (reason: %s).",
                         role, elector, after, metadata_reason_name(group->reason)),
-                     IF(group->note != NO_DETAIL,
-                        "The %s %s made %s that had no effect (reason: %s).", role, elector,
-                        str_counted(group->notes, "decision"), elector_note_name(group->note)));
+                     IF(group->note != NO_DETAIL, "%s had no effect (%sreason: %s).",
+                        str_counted(group->notes, "decision"), IF(group->notes > 1, "last "),
+                        elector_note_name(group->note)));
 }
 
 static const char *end_text(const struct explain *explain, const struct group *group)
@@ -213,12 +212,9 @@ struct lines partition_lines(const struct explain *explain)
 
 const char *spurious_elections_summary(const struct explain *explain)
 {
-    const struct partition_episode *episodes;
-    uint32_t count = measures_partitions(explain->run->measures, &episodes), spurious = 0;
-    for (uint32_t i = 0; i < count; i++)
-        spurious += episodes[i].cause == PARTITION_LOST_SPURIOUS;
-    return IF(spurious, "A healthy partition leader was replaced or re-elected %s.",
-              str_times(spurious));
+    uint64_t count = measured_count(explain, "partition.spurious");
+    return IF(count && harms_have(explain->run->account.harms, HARM_term_churn),
+              "Healthy partitions had %s.", str_counted(count, "spurious election"));
 }
 
 const char *exited_brokers_summary(const struct explain *explain)

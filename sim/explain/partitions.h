@@ -15,7 +15,7 @@ enum row_labels { LABEL_WITH_TIME, LABEL_WITH_KIND };
 const char *story_title(const struct explain *explain, const struct told_partition *told);
 /* Dates the part and its outage, and sums up the other partitions and the clients' waits. */
 const char *story_summary(const struct explain *explain, const struct told_partition *told);
-/* Says how often a healthy partition leader was replaced or re-elected, if any was. */
+/* Gives the number of spurious partition elections, if the run has term churn. */
 const char *spurious_elections_summary(const struct explain *explain);
 /* Names the brokers that exited because they could not register, if any did. */
 const char *exited_brokers_summary(const struct explain *explain);
@@ -61,7 +61,6 @@ uint32_t slow_replica(const struct explain *explain);
 struct lines slow_replica_lines(const struct explain *explain);
 /* Says how many acknowledged records were lost, and why. Returns "" if none were. */
 const char *records_lost_summary(const struct explain *explain);
-uint64_t count_lost_records(const struct explain *explain);
 /* Lists the losses of acknowledged records, with their reasons (records_lost.c). */
 struct lines lost_records_lines(const struct explain *explain);
 

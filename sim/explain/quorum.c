@@ -46,8 +46,7 @@ static void classify_nodes(const struct watch *watch, const struct cluster_state
         const struct node_state *node = cluster->nodes[id];
         if (is_only_broker(watch, cluster, state, id))
             continue;
-        /* A node that exited because it was removed did not fail, so do not report it as down. */
-        if (node->running || world_of(cluster)->nodes[id].exited)
+        if (node->running)
             raft_set_add(&state->up, id);
         if (!members_vote(&state->members, id) || !node->running)
             continue;
@@ -75,7 +74,6 @@ static void find_best_connected_voter(const struct cluster_state *cluster, struc
             continue;
         state->most = reached;
         state->hub = id;
-        state->near = linked_nodes(cluster, id, &state->up);
     }
 }
 
@@ -317,22 +315,16 @@ static const char *removed_voters_text(const struct explain *explain,
 {
     enum { SHOWN_MAX = 2 };
     const struct watch *watch = explain->watch;
-    uint32_t with = raft_set_count(&missing->most) + 1, described = 0;
-    uint32_t voters = raft_set_count(&missing->members.voters) + 1;
     struct strs sentences = {0};
-    for (uint32_t i = watch->membership_count; i-- > 0 && described < SHOWN_MAX;) {
+    for (uint32_t i = watch->membership_count; i-- > 0 && sentences.count < SHOWN_MAX;) {
         const struct membership *removal = &watch->memberships[i];
         if (removal->votes ||
             removal != last_membership_change(watch, removal->node, missing->since_ns,
                                               watch->membership_count))
             continue;
-        described++;
         strs_add(&sentences,
                  str("%s stopped being a voter at %s%s.", name_of(explain, removal->node),
                      str_at(removal->at_ns), removal_reason_text(explain, removal)));
-        if (raft_set_has(&missing->near, removal->node) && with * 2 > voters)
-            strs_add(&sentences,
-                     str("Otherwise, %u of %u voters would have formed a quorum.", with, voters));
     }
     return strs_join(sentences, " ");
 }

@@ -106,38 +106,20 @@ static const char *loss_reason_text(const struct explain *explain, const struct 
                : "With acks=1, a leader acknowledges a record before any follower has it.";
 }
 
-static const struct records_lost *largest_loss_of_records(const struct explain *explain)
-{
-    const struct records_lost *losses, *largest = NULL;
-    size_t count = measures_records_lost(explain->run->measures, &losses);
-    for (size_t i = 0; i < count; i++)
-        largest = !largest || losses[i].count > largest->count ? &losses[i] : largest;
-    return largest;
-}
-
-uint64_t count_lost_records(const struct explain *explain)
-{
-    const struct records_lost *losses;
-    size_t count = measures_records_lost(explain->run->measures, &losses);
-    uint64_t sum = 0;
-    for (size_t i = 0; i < count; i++)
-        sum += losses[i].count;
-    return sum;
-}
-
 const char *records_lost_summary(const struct explain *explain)
 {
-    const struct records_lost *worst = largest_loss_of_records(explain);
-    uint64_t sum = count_lost_records(explain);
+    const struct measures *measures = explain->run->measures;
+    const struct records_lost *worst = largest_loss(measures, (struct interval){0, NS_MAX});
     if (!worst)
         return "";
+    uint64_t sum = measured_count(explain, "produce.lost");
+    uint64_t here = measures_records_lost_in(measures, worst->partition);
     bool is_in_head =
         explain->below_head && account_most_serious(&explain->run->account) == HARM_data_lost;
-    return SENTENCES(IF(!is_in_head || worst->count < sum, "%s acknowledged record%s lost.",
-                        str_count(sum), sum == 1 ? " was" : "s were"),
-                     IF(worst->count < sum, "%s of them %s in %s.", str_count(worst->count),
-                        worst->count == 1 ? "was" : "were",
-                        partition_name_of(explain, worst->partition)),
+    return SENTENCES(IF(!is_in_head || here < sum, "%s acknowledged record%s lost.", str_count(sum),
+                        sum == 1 ? " was" : "s were"),
+                     IF(here < sum, "%s of them %s in %s.", str_count(here),
+                        here == 1 ? "was" : "were", partition_name_of(explain, worst->partition)),
                      loss_reason_text(explain, worst));
 }
 

@@ -31,10 +31,9 @@ bool has_controller(const struct run *run)
 
 uint64_t leaderless_total_ns(const struct explain *explain)
 {
-    uint64_t sum_ns = 0;
-    for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        sum_ns += outage_duration_ns(explain->run, &explain->page.episodes[i]);
-    return sum_ns;
+    /* This is empty if the cold start never ended. */
+    const struct interval time = {explain->page.episodes[0].end_ns, explain->run->simulated_ns};
+    return leaderless_within(explain->run->measures, time, true).total_ns;
 }
 
 uint64_t raft_harm_ns(const struct explain *explain)

@@ -1,8 +1,8 @@
 /* Adds faults, the controller's outages and the brokers' processes and sessions to a timeline. */
-#include <string.h>
 
 #include "sim/explain/blame.h"
 #include "sim/explain/connections.h"
+#include "sim/explain/long_wait.h"
 #include "sim/explain/timeline_parts.h"
 #include "sim/show/ending.h"
 
@@ -45,12 +45,15 @@ static bool hits_leader(const struct timeline *timeline, const struct deed *faul
     return state && state->agreed && raft_set_has(&fault->hit, state->agreed);
 }
 
-/* Says when the partition had the reassignment's target as its replicas. */
+/* Says when the partition had the reassignment's target as its replicas, unless it already had. */
 static void add_result_of_reassignment(struct timeline *timeline, const struct deed *request)
 {
     uint16_t target =
         metadata_target(&timeline->explain->page.scenario->layout, timeline->partition,
                         ((const struct reassignment *)request->params)->number);
+    const struct isr_change *present = timeline_state_at(timeline, request->began_ns - 1);
+    if (request->began_ns && present && present->replicas == target)
+        return;
     const char *names = timeline_replica_names(timeline, target);
     uint64_t reached_ns = NS_MAX;
     for (const struct isr_change *change = timeline_state_at(timeline, NS_MAX);
@@ -159,8 +162,7 @@ static const char *session_timeout_text(const struct explain *explain)
 void timeline_add_delayed_message(struct timeline *timeline, const struct message_wait *delay,
                                   uint64_t at_ns)
 {
-    const char *sentence = delayed_message_text(timeline->explain, delay);
-    timeline_add(timeline, at_ns, IF(*sentence, "%.*s", (int)strlen(sentence) - 1, sentence));
+    timeline_add(timeline, at_ns, delayed_message_clause(timeline->explain, delay));
 }
 
 static void add_fencing(struct timeline *timeline, const struct record *fenced)
@@ -216,14 +218,6 @@ static void add_unfencing(struct timeline *timeline, const struct record *unfenc
         timeline_add(timeline, unfenced->at_ns, str("%s's heartbeat unfenced it", broker));
 }
 
-static bool is_without_controller(const struct explain *explain, uint64_t at_ns)
-{
-    for (uint32_t i = 0; i < explain->page.episode_count; i++)
-        if (explain->page.episodes[i].begin_ns <= at_ns && at_ns < explain->page.episodes[i].end_ns)
-            return true;
-    return false;
-}
-
 /* Describes a start or an exit. A process that a fault killed or shut down has the fault's row. */
 static const char *process_text(const struct timeline *timeline, const struct record *record)
 {
@@ -231,7 +225,7 @@ static const char *process_text(const struct timeline *timeline, const struct re
     const char *name = name_of(explain, record->node);
     if (!raft_set_has(&timeline->replicas, record->node) &&
         !(raft_set_has(&explain->cluster->members.voters, record->node) &&
-          is_without_controller(explain, record->at_ns)))
+          leaderless_ns_during(explain->run, (struct interval){record->at_ns, record->at_ns + 1})))
         return "";
     if (record->kind == RECORD_STARTED)
         return IF(record->detail != START_FIRST, "%s started again%s", name,

@@ -177,13 +177,14 @@ void timeline_add_failed_decisions(struct timeline *timeline)
     const struct watch *watch = timeline->explain->watch;
     for (uint32_t i = 0; i < watch->decision_count; i++) {
         const struct decision *one = &watch->decisions[i];
+        /* A node that is not the controller also refuses changes. */
+        const char *node = name_of(timeline->explain, one->elector);
         if (one->note && one->partition == timeline->partition &&
             timeline_covers(timeline, one->at_ns) && one->detail != ELECTOR_NOTE_NO_CANDIDATE)
             timeline_add(timeline, one->at_ns,
                          one->detail == ELECTOR_NOTE_ISR_REFUSED
-                             ? "The controller refused a change of the ISR"
-                             : str("A decision of the elector on %s had no effect (%s)",
-                                   name_of(timeline->explain, one->elector),
+                             ? str("%s refused a change of the ISR", node)
+                             : str("A decision of the elector on %s had no effect (%s)", node,
                                    elector_note_name(one->detail)));
     }
 }
@@ -214,27 +215,11 @@ void timeline_add_late_writes(struct timeline *timeline)
                                         .essential = true});
 }
 
-/* Returns the first loss that begins in the period, from `*next` on. Later losses between the same
- * brokers are added to it, because losses of other partitions split it into many entries. */
-static bool next_loss(const struct timeline *timeline, size_t *next, struct records_lost *loss)
+/* Returns true for a loss at a change of the partition's leader that began in the period. */
+static bool shows_loss(const struct timeline *timeline, const struct records_lost *loss)
 {
-    const struct records_lost *losses;
-    size_t count = measures_records_lost(timeline->explain->run->measures, &losses);
-    *loss = (struct records_lost){0};
-    for (; *next < count; ++*next) {
-        const struct records_lost *one = &losses[*next];
-        if (one->partition != timeline->partition || one->from == one->to)
-            continue;
-        if (loss->count) {
-            if (one->from != loss->from || one->to != loss->to)
-                break;
-            loss->count += one->count;
-            loss->last_ns = one->last_ns;
-        } else if (timeline_covers(timeline, one->at_ns)) {
-            *loss = *one;
-        }
-    }
-    return loss->count > 0;
+    return loss->partition == timeline->partition && loss->from != loss->to &&
+           timeline_covers(timeline, loss->at_ns);
 }
 
 /* Returns when the old leader's log was next truncated after the loss, or 0. */
@@ -250,8 +235,12 @@ static uint64_t truncation_ns(const struct timeline *timeline, const struct reco
 
 void timeline_add_lost_records(struct timeline *timeline)
 {
-    struct records_lost loss;
-    for (size_t next = 0; next_loss(timeline, &next, &loss);) {
+    const struct records_lost *losses;
+    size_t count = measures_records_lost(timeline->explain->run->measures, &losses);
+    for (size_t i = 0; i < count; i++) {
+        struct records_lost loss = losses[i];
+        if (!shows_loss(timeline, &loss))
+            continue;
         const char *name = name_of(timeline->explain, loss.to);
         uint64_t truncated_ns = truncation_ns(timeline, &loss);
         if (strcmp(str_at(loss.at_ns), str_at(loss.last_ns)) == 0)
@@ -276,9 +265,11 @@ void timeline_include_late_writes(struct timeline *timeline)
         if (shows_late_writes(timeline, &seen->late[i]))
             to_ns = max_u64(to_ns, seen->late[i].last_ns);
     timeline->period.to_ns = to_ns;
-    struct records_lost loss;
-    for (size_t next = 0; next_loss(timeline, &next, &loss);)
-        if (loss.last_ns > loss.at_ns)
-            timeline->period.to_ns = max_u64(timeline->period.to_ns,
-                                             max_u64(loss.last_ns, truncation_ns(timeline, &loss)));
+    const struct records_lost *losses;
+    size_t count = measures_records_lost(timeline->explain->run->measures, &losses);
+    for (size_t i = 0; i < count; i++)
+        if (shows_loss(timeline, &losses[i]) && losses[i].last_ns > losses[i].at_ns)
+            timeline->period.to_ns =
+                max_u64(timeline->period.to_ns,
+                        max_u64(losses[i].last_ns, truncation_ns(timeline, &losses[i])));
 }

@@ -98,9 +98,6 @@ struct no_quorum {
     struct raft_set running, most;
     /* the voter that could reach the group `most`; 0 if no voter was running */
     uint32_t hub;
-    /* nodes that were up and had working links with `hub` in both directions, including
-     * non-voters */
-    struct raft_set near;
     struct raft_set up; /* nodes that were not down, except those that are only brokers */
     struct raft_set paused, writing; /* voters blocked by a pause; voters blocked by a disk write */
 };

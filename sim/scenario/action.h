@@ -112,11 +112,10 @@ enum cause {
 };
 
 struct cause_info {
-    const char *name;   /* in metrics, JSON and stores */
-    const char *cell;   /* in a table, before a node's name */
-    const char *verb;   /* after the leader's name; "": it depends on the run */
-    const char *clause; /* stands alone */
-    const char *when;   /* after "failovers" */
+    const char *name; /* in metrics, JSON and stores */
+    const char *cell; /* in a table, before a node's name */
+    const char *verb; /* after the leader's name; "": it depends on the run */
+    const char *when; /* after "failovers" */
     const char *help;
 };
 

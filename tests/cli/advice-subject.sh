@@ -141,10 +141,6 @@ explain "$(kafka "$three_replicas")"', "duration": "70s", "timeline": [{"at": "8
 holds "the cause of a partition's outage is found although the producer waits as long without it" \
     says_like "unavailable for writes.*Cause: [^.]*disk loss on b2"
 
-explain '"duration": "40s", "cluster": {"nodes": 5, "raft": {"preset": "nomad"}}, "clients": [{"propose": {"every": "200ms"}, "timeout": "1s"}],
- "timeline": [{"at": "8s", "do": "disk-full", "node": "leader", "for": "10s"}, {"at": "25s", "do": "disk-slow", "node": "leader", "fsync": "400ms", "for": "8s"}]'
-holds "a leader that exited on a full disk was not blocked by a slow write" says_like "In [0-9] of the outages, a slow disk write"
-
 explain "$etcd"', "duration": "30s", "objectives": {"client.wait_ms": "<= 5s"},
  "timeline": [{"at": "4s", "do": "crash", "node": "follower", "for": "20s"}, {"at": "6s", "do": "delay", "from": "leader", "add": "3s", "for": "15s"}]'
 tells "five voters are advised if a fault on one voter's links costs the quorum" "Run 5 voters instead of 3"

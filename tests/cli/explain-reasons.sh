@@ -101,7 +101,7 @@ topic='"topics": [{"name": "t", "partitions": 1, "replication_factor": 3}], "cli
 incident kraft-4.1 772 '{"at": "22s", "do": "delay", "from": "partition-follower:t/0", "both": true, "add": "2s", "for": "11s"},
  {"at": "23s", "do": "pause", "node": "partition-leader:t/0", "for": "22s"}' "$topic"
 tells "a paused leader does not wait for a follower" "For 22 s, n1 did not answer the producer."
-tells "  and the lost controller is a second reason" "The controller was lost too, and the new one restarted n1's session timeout."
+holds "  and its session is counted from the new controller's election" says_like "n1's session expired, [0-9.]+ s after n. was elected controller"
 
 incident kraft-4.1 59 '{"at": "21s", "do": "isolate", "node": "partition-leader:t/0", "for": "22s"}' "$topic"
 tells "a producer waits for an old leader that still waits for followers" "the producer still waited for the old leader n1"
@@ -119,7 +119,7 @@ plan lookup '{"duration": "75s", "seed": 275,
 "$program" explain "$folder/lookup.json" --runs 1 --jobs 1 >"$folder/out"
 tells "a producer that asks a paused broker for the leader waits for the reply" "asked b2 for the leader, and got no reply for"
 tells "  and a paused successor is named as such" "b2 was elected, although it was paused."
-holds "  and a controller that stayed is not said to be lost" lacks "controller was lost too"
+holds "  and a controller that stayed is not said to be lost" lacks "lost its controller"
 
 plan resumed '{"duration": "60s", "seed": 467,
  "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "5ms"]}},

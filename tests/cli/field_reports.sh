@@ -18,7 +18,7 @@ check_cause_and_fix "NATS servers come back under new names" servers-renamed "Th
     "Start at least one of n1, n2 and n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
 check_cause_and_fix "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are learners and cannot vote." \
     " # Promote the non-voting servers to voters"
-check_cause_and_fix "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter at 45.004 s" "Otherwise, 3 of 5 voters would have formed a quorum." \
+check_cause_and_fix "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter at 45.004 s, when an operator removed it" \
     " # Remove the dead voter instead of a running one." "timeline[2].node=n3"
 check_cause_and_fix "a second etcd member cannot be reached" second-member-unreachable "n1 and n2 were cut off from each other because of a link failure (line 11). The quorum grew from 1 to 2 when n2 joined." \
     "Reconnect n2. A quorum is 2 of the 2 voters."
@@ -29,21 +29,21 @@ check_cause_and_fix "NATS groups queue for the disk to vote" votes-wait-for-disk
 holds "candidates that wait for their disks did not go down" eval 'says "because the candidate was blocked by its disk" && lacks "candidate went down"'
 check_cause_and_fix "a dead peer holds up what is sent to the others" peer-black-holed "the simulated bug \`shared_send_queue\` (" \
     " # Fix the loop that drives the Raft library (cluster.raft.shared_send_queue=false)"
-check_cause_and_fix "Redpanda servers are short of CPU" cpu-stalls "In every outage, the leader was paused" \
+check_cause_and_fix "Redpanda servers are short of CPU" cpu-stalls "Cause: the recurring process pause" \
     " # Give the servers enough CPU" " # Lengthen the election timeout (redpanda: election_timeout_ms = 3000 ms)"
 check_cause_and_fix "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "stalled all commits. The cluster never had a working leader again. n1 kept sending heartbeats, so no follower campaigned." \
     "Stop the faulty node, n1"
-check_cause_and_fix "etcd's syncs take seconds" reported/syncs-of-seconds "a slow disk write blocked the leader, for up to 2." \
+check_cause_and_fix "etcd's syncs take seconds" reported/syncs-of-seconds "Cause: disk writes that take up to 3 s." \
     " # Give the Raft log a dedicated, faster disk"
-check_cause_and_fix "Consul servers are starved" reported/starved-servers "In every outage, the leader was paused" \
+check_cause_and_fix "Consul servers are starved" reported/starved-servers "Cause: the recurring process pause" \
     " # Give the servers enough CPU" "Lengthen the election timeout"
 check_cause_and_fix "dead Consul servers stay voters" reported/replaced-never-removed "The quorum grew from 2 to 3 when n4 joined." \
     " # Remove each voter that is permanently down (consul-1.19: consul operator raft remove-peer)"
 check_cause_and_fix "a restarted follower hears no leader" reported/dead-pooled-connection "Cause: the link failure from n1 to n3" \
     " # Fix the network"
-check_cause_and_fix "a database is busy for seconds" reported/busy-database "In every outage, the leader was paused" \
+check_cause_and_fix "a database is busy for seconds" reported/busy-database "Cause: the recurring process pause" \
     " # Give the servers enough CPU" "prevents the elections"
-check_cause_and_fix "each new leader blocks" reported/each-leader-blocks "In every outage, the leader was paused" \
+check_cause_and_fix "each new leader blocks" reported/each-leader-blocks "Cause: the process pause on" \
     " # Give the servers enough CPU"
 check_cause_and_fix "an upgrade stops the leader" reported/upgrade-kills-leader "was shut down" \
     " # Transfer leadership before you stop a leader (hashicorp-1.6: LeadershipTransfer())"

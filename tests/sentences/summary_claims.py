@@ -125,25 +125,9 @@ def ends_without_healthy_quorum(ctx):
 
 # ---- outages ----
 
-@checks_sentence(r"^In (?:every outage|{i} of the outages), the leader (?=crashed|was shut down|lost power|was restarted)")
-def leaders_went_down(ctx, count):
-    outages = ctx.facts.outages
-    ended = sum(bool(ctx.facts.find("crashed", one.begin, node=before.leader)) for before, one in zip(outages, outages[1:]))
-    return ended >= (count or len(outages) - 1)
-
-
 @checks_sentence("^The cluster (?:later )?lost its (?:leader|controller) {x}", "^The (?:leader|controller) (?:was lost|changed|stopped working) {x}")
 def outage_count_matches(ctx, count):
     return count == len(lengths(ctx))
-
-
-@checks_sentence("^In (?:every outage|{i} of the outages), a slow disk write blocked the leader, for up to {d}")
-def slow_writes_blocked_leaders(ctx, count, longest):
-    """Checks that in as many outages as stated, the lost leader had a write pending."""
-    outages = ctx.facts.outages
-    blocked = sum(any(first <= one.end and last > one.begin for first, last in ctx.facts.writes(before.leader))
-                  for before, one in zip(outages, outages[1:]))
-    return blocked >= (count or len(outages) - 1) and some_write_took(ctx, longest)
 
 
 @checks_sentence("^Disk writes took up to {d}")
@@ -168,7 +152,7 @@ def longest_outage_matches(ctx, begin, took):
     return begin.contains(longest.begin) and took.contains(longest.end - longest.begin)
 
 
-@checks_sentence("^The outage that matters here began at {t}")
+@checks_sentence("^One outage began at {t}")
 def is_an_outage(ctx, begin):
     return begin.contains(ctx.begin)
 

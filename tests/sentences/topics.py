@@ -57,7 +57,8 @@ def judge_text(trace, text):
         yield "The timeline has rows, in order", bool(times) and times == sorted(times)
         for label, row in rows:
             for sentence in sentences(row):
-                yield f"{label}: {sentence}", judge(Context(trace, heading[1], None if label == ".." else instant(label)), sentence)
+                at = None if label == ".." else instant(label)
+                yield f"{label}: {sentence}", judge(Context(trace, heading[1], at, lost=summary.lost), sentence)
 
 
 def with_raft_names(text):

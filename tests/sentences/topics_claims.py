@@ -22,6 +22,7 @@ class Context:
     at: Any = None  # the Range of the timeline's current row
     told: Any = None  # the partition that the summary is about
     period: Any = None  # the Range of the slow request or period that the summary has dated
+    lost: Any = None  # the partition whose lost records the summary has counted, and their number
 
     @property
     def partition(self):
@@ -202,9 +203,9 @@ def registration_refused(ctx, broker, setting):
     return ctx.now("registration_refused", broker=broker) and setting.has(session_timeout(ctx))
 
 
-@checks("The controller refused a change of the ISR")
-def isr_change_refused(ctx):
-    return any("isr refused" in one.values() for one in ctx.now("elector_note", partition=ctx.partition))
+@checks("<n> refused a change of the ISR")
+def isr_change_refused(ctx, node):
+    return any("isr refused" in one.values() for one in ctx.now("elector_note", node=node, partition=ctx.partition))
 
 
 # ---- timeline: the leader and the ISR ----
@@ -325,7 +326,8 @@ def records_missing(ctx, node, records):
     beyond = [one for one in ctx.trace.find("appended", 0, ctx.at.high, partition=ctx.partition)
               if one["node"] != node and one["offset"] >= led["end"] and one["term"] < led["term"]]
     acked = [one for one in ctx.trace.find("acked", 0, ctx.at.high, partition=ctx.partition) if one["node"] != node]
-    return records <= min(len(beyond), len(acked), ctx.trace.result["metrics"]["data.lost"])
+    in_all = ctx.lost[1] if ctx.lost and ctx.lost[0] == ctx.name else ctx.trace.result["metrics"]["data.lost"]
+    return records <= min(len(beyond), len(acked), in_all)
 
 
 @checks("<n>'s log was truncated")
@@ -488,7 +490,13 @@ def acknowledged(ctx, wait, given_up=0):
 
 @checks("Producers gave up on <i> records?")
 def gave_up(ctx, records):
-    return len(ctx.trace.find("produce_given_up")) == records
+    """The metric stops counting when the run goes on only to judge an objective."""
+    return records == ctx.trace.result["metrics"]["produce.unknown"] <= len(ctx.trace.find("produce_given_up"))
+
+
+@checks("Healthy partitions had <i> spurious elections?")
+def spurious_elections(ctx, elections):
+    return elections == ctx.trace.result["metrics"]["partition.spurious"]
 
 
 @checks("Group billing waited <d> for its coordinator, the leader of <p>")
@@ -804,19 +812,6 @@ def longest_wait_of_record(ctx, wait, name, at):
     return longest_wait_is_metric(ctx, wait, name) and ctx.trace.find("produced", *at, partition=ctx.trace.number(name))
 
 
-@checks("The controller was lost too, and the new one restarted <n>'s session timeout")
-def session_timeout_restarted(ctx, broker):
-    """The new controller got no heartbeat of the old session. A restarted broker's attempts to register do not renew it."""
-    def is_renewed(new, until, fenced_ns):
-        crashes = ctx.trace.find("crashed", 0, fenced_ns, node=broker)
-        last_ns = min([fenced_ns - SECOND, *(one["at_ns"] for one in crashes[-1:])])
-        return ctx.trace.find("delivered", until, last_ns, "broker_heartbeat", node=new, sender=broker)
-
-    return any(until <= fenced["at_ns"] and not is_renewed(new, until, fenced["at_ns"])
-               for _, _, new, until in ctx.trace.controller_outages()
-               for fenced in ctx.trace.find("broker_fenced", broker=broker))
-
-
 @checks("A record that was produced for <p> at <t> (?=was ack|reached)<w> <d> later")
 def record_was_slow(ctx, name, at, fate, took):
     ctx.told, ctx.period = name, Range(at.low, at.high + took.high)
@@ -936,7 +931,7 @@ def records_lost(ctx, records):
 
 @checks("<i> of them (?:was|were) in <p>")
 def records_lost_in(ctx, records, name):
-    ctx.told = name
+    ctx.told, ctx.lost = name, (name, records)
     return records < ctx.trace.result["metrics"]["data.lost"] and len(ctx.trace.find("partition_led", partition=ctx.trace.number(name))) > 1
 
 

@@ -71,6 +71,17 @@ struct run_part part_within(struct run_part part, struct interval time);
 struct run_part longest_outage_part(const struct measures *measures, uint32_t subjects,
                                     const struct flow_id *who, struct interval time);
 
+/* The periods without a working Raft leader. */
+struct leaderless {
+    uint32_t count;
+    uint64_t total_ns;
+    struct run_part longest;
+};
+/* Sums what lies within `time` of them. With `skips_start`, the cold start counts only if it never
+ * ended. */
+struct leaderless leaderless_within(const struct measures *measures, struct interval time,
+                                    bool skips_start);
+
 static inline uint64_t outage_length_ns(const struct outage *outage)
 {
     return outage->to_ns - outage->from_ns;

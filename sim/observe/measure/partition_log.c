@@ -67,16 +67,17 @@ static uint64_t common_end(const struct replica *a, const struct replica *b)
     return low;
 }
 
-/* One entry for each takeover. */
+/* Keeps one entry for each takeover, also if the losses of several partitions alternate. */
 static void count_lost(struct partition_logs *logs, const struct cluster_state *cluster,
                        uint32_t record, struct records_lost lost)
 {
     lost.acks_1 = produced_at(brokers_of(cluster), record)->acks == ACKS_LEADER;
     lost.sent_ns = produced_at(brokers_of(cluster), record)->first_ns;
-    struct records_lost *last = logs->loss_count ? &logs->losses[logs->loss_count - 1] : NULL;
+    struct partition_log *log = &logs->items[lost.partition];
+    struct records_lost *last = log->current_loss ? &logs->losses[log->current_loss - 1] : NULL;
     logs->tally.now[COUNT_LOST]++;
-    if (last && last->partition == lost.partition && last->from == lost.from &&
-        last->to == lost.to) {
+    log->lost++;
+    if (last && last->from == lost.from && last->to == lost.to) {
         last->count++;
         last->first_count += lost.at_ns == last->at_ns;
         last->last_ns = lost.at_ns;
@@ -89,6 +90,7 @@ static void count_lost(struct partition_logs *logs, const struct cluster_state *
     logs->losses =
         make_room(logs->losses, &logs->loss_room, logs->loss_count + 1, sizeof *logs->losses);
     logs->losses[logs->loss_count++] = lost;
+    log->current_loss = logs->loss_count;
 }
 
 /* Counts what is acknowledged, reaches beyond `safe`, and is not in the replica: each once. */
@@ -117,6 +119,8 @@ static void taken_over(struct partition_logs *logs, const struct cluster_state *
     if (last->id && record->term < last->epoch)
         return;
     const struct replica *now = broker_replica(cluster, record->node, partition);
+    if (last->id && last->id != record->node)
+        logs->items[partition].current_loss = 0;
     if (last->id && logs->items[partition].acked.count > 0)
         look_for_lost(logs, cluster, now,
                       common_end(broker_replica(cluster, last->id, partition), now),
@@ -290,6 +294,7 @@ void partition_logs_open(void *state, const struct cluster_state *cluster)
     for (uint32_t i = 0; i < partitions; i++) {
         packed_clear(&logs->items[i].acked);
         packed_clear(&logs->items[i].stored);
+        logs->items[i].lost = logs->items[i].current_loss = 0;
         logs->leaders[i] = (struct last_leader){0};
     }
     logs->partition_count = partitions;
@@ -308,13 +313,19 @@ void partition_logs_close(void *state)
     *logs = (struct partition_logs){0};
 }
 
-struct run_part largest_loss_part(const struct measures *measures, struct interval time)
+const struct records_lost *largest_loss(const struct measures *measures, struct interval time)
 {
     const struct records_lost *losses, *largest = NULL;
     for (size_t i = 0, count = measures_records_lost(measures, &losses); i < count; i++)
         if (losses[i].at_ns >= time.from_ns && losses[i].at_ns <= time.to_ns &&
             (!largest || losses[i].count > largest->count))
             largest = &losses[i];
+    return largest;
+}
+
+struct run_part largest_loss_part(const struct measures *measures, struct interval time)
+{
+    const struct records_lost *largest = largest_loss(measures, time);
     if (!largest)
         return (struct run_part){0};
     return (struct run_part){

@@ -9,6 +9,8 @@
 struct partition_log {
     struct packed acked;  /* records in the order in which they were acknowledged */
     struct packed stored; /* [offset]: record and broker of the leader that was first */
+    uint64_t lost;        /* acknowledged records, in all its losses */
+    size_t current_loss;  /* its last loss under the present leader: 1 + an index, or 0 */
 };
 
 /* The broker that took a partition over last. Kept apart from the logs: the first elections come in
@@ -29,8 +31,10 @@ struct records_lost {
     bool acks_1;       /* every one of these records was written with acks=1 */
 };
 
-/* Returns the largest loss that began within `time`, or PART_NONE. The part lasts from when the
- * oldest lost record was sent until the last one went missing. */
+/* Returns the largest loss that began within `time`, or NULL. */
+const struct records_lost *largest_loss(const struct measures *measures, struct interval time);
+/* Returns that loss as a part, or PART_NONE. The part lasts from when the oldest lost record was
+ * sent until the last one went missing. */
 struct run_part largest_loss_part(const struct measures *measures, struct interval time);
 
 /* Counted in all (tally). WAITED: from first sent to acknowledged, all records together. */
@@ -68,6 +72,7 @@ uint64_t partition_logs_stranded(const struct partition_logs *logs,
 
 /* Returns how many there are. */
 size_t measures_records_lost(const struct measures *measures, const struct records_lost **losses);
+uint64_t measures_records_lost_in(const struct measures *measures, uint32_t partition);
 /* Counts lost records that were found in the files of real servers. */
 void measures_add_records_lost(struct measures *measures, uint64_t count);
 

@@ -89,57 +89,25 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
 }
 
-/* What of the period went by without a working leader; `outages`: the start does not count, unless
- * it never ended. */
-struct outages {
-    uint32_t count;
-    uint64_t total_ns;
-    struct run_part longest;
-};
-
-static struct outages sum_episodes(const struct measures *measures, const struct period *period,
-                                   bool outages)
-{
-    const struct episode *episodes;
-    struct outages sum = {0};
-    uint32_t count = measures_episodes(measures, &episodes);
-    for (uint32_t i = outages && count > 1; i < count; i++) {
-        const struct episode *episode = &episodes[i];
-        bool ended = episode->outcome != OUTCOME_OPEN;
-        if (outages && i == 0 && ended)
-            continue;
-        uint64_t from_ns =
-            episode->begin_ns > period->from_ns ? episode->begin_ns : period->from_ns;
-        uint64_t to_ns = ended && episode->end_ns < period->to_ns ? episode->end_ns : period->to_ns;
-        bool instant = ended && episode->begin_ns == episode->end_ns; /* nothing took time */
-        if (to_ns < from_ns || (to_ns == from_ns && !instant))
-            continue;
-        sum.count++;
-        sum.total_ns += to_ns - from_ns;
-        keep_longest_part(&sum.longest,
-                          (struct run_part){.kind = PART_LEADER, .time = {from_ns, to_ns}});
-    }
-    return sum;
-}
-
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
     const struct availability *availability = state;
+    const struct interval time = period_time(period);
     switch ((enum row)row) {
     case OUTAGE_COUNT:
-        return value_of(sum_episodes(measures, period, true).count);
+        return value_of(leaderless_within(measures, time, true).count);
     case OUTAGE_TOTAL:
-        return value_ms(sum_episodes(measures, period, true).total_ns);
+        return value_ms(leaderless_within(measures, time, true).total_ns);
     case OUTAGE_LONGEST:
-        return value_ms(interval_length_ns(sum_episodes(measures, period, true).longest.time));
+        return value_ms(interval_length_ns(leaderless_within(measures, time, true).longest.time));
     case LEADERLESS:
-        return value_ms(sum_episodes(measures, period, false).total_ns);
+        return value_ms(leaderless_within(measures, time, false).total_ns);
     case AVAILABILITY:
     case LEADERLESS_SHARE: {
         if (period->to_ns <= period->from_ns)
             return (struct value){0};
-        uint64_t without_ns = sum_episodes(measures, period, row == LEADERLESS_SHARE).total_ns;
+        uint64_t without_ns = leaderless_within(measures, time, row == LEADERLESS_SHARE).total_ns;
         uint64_t of_ns = period_divisor_ns(measures, period);
         double share = (double)min_u64(without_ns, of_ns) / (double)of_ns;
         return value_of(row == AVAILABILITY ? 1.0 - share : share);
@@ -168,7 +136,8 @@ static struct run_part find_part(const void *state, const struct measures *measu
 {
     if (row == COMMIT_GAP)
         return ((const struct availability *)state)->gaps[period->window];
-    return sum_episodes(measures, period, row != LEADERLESS && row != AVAILABILITY).longest;
+    bool skips_start = row != LEADERLESS && row != AVAILABILITY;
+    return leaderless_within(measures, period_time(period), skips_start).longest;
 }
 
 const struct family family_availability = {
