@@ -56,13 +56,15 @@ EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/rec
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/logs/read.c sim/observe/run
     sim/show/outputs sim/study/sweep/run.c sim/study/suite/work.c sim/study/standard/run.c sim/study/suite/smallest.c sim/cli/commands
     sim/cli/junit_times.c sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/live/compare sim/wasi/workers.c"""
-# These search SVG, escape codes, paths, JSON, settings, flags or stack traces.
-PARSERS = """sim/show/document.c sim/show/output_name.c sim/show/system.c sim/show/folder/writer.c sim/show/gnuplot/draw.c
-    sim/show/gnuplot/web.c sim/study/baseline/upgrade.c sim/study/compare/parameter.c
-    sim/study/report/cache.c sim/study/report/source.c sim/study/starter/rows.c
-    sim/study/suite/cause.c sim/study/suite/find.c
-    sim/explain/page/picture/offers.c sim/explain/advice/fix.c sim/explain/advice/routine.c
-    sim/explain/advice/steps.c sim/explain/advice/words.c sim/explain/advice/written.c"""
+# No code in these folders may read raftsim's own sentences, because rewording one would then change a result.
+WRITERS = "sim/observe/* sim/show/* sim/search/* sim/study/* sim/explain/*"
+SEARCH = re.compile(r"\b(str(?:case)?str|strn?(?:case)?cmp|strr?chr|strc?spn|strpbrk|strsep|strtok_r|sscanf|memmem|memchr"
+                    r"|fnmatch|regexec|starts_with|ends_with|is_word_of)\s*\(")
+# A variable or field may be searched if its name ends in one of these words.
+NOT_SENTENCES = """name names metric measure rule key word valuestring path file folder setting set sets argument command
+    svg""".split()
+# Any other search must be in a function that this file lists.
+READERS = "scripts/checks/string-readers.txt"
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
     (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),
@@ -79,8 +81,6 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
     (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/steps.c sim/observe/run/state.h",
      "observers read sim/cluster/state.h"),
-    (r"\bstrstr\s*\(", "sim/show/* sim/study/* sim/explain/*", PARSERS,
-     "compare subjects (sim/show/subject.h), never raftsim's own sentences"),
     (r"&action_\w+", "sim/*", "sim/scenario/action.c", "ask for the action's effects"),
     (r"strcmp\([^)]*action->name\b, *\"", "sim/*", "", "ask for the action's effects"),
     (r"\baction_find\(\s*\"", "sim/*", "", "ask for the action's effects"),
@@ -101,7 +101,8 @@ def matches(patterns: str, path: str) -> bool:
 
 def unmatched_patterns(paths: list[str]) -> list[str]:
     """A rule whose files have moved would otherwise check nothing."""
-    lists = [*LAYERS, *MODULES, *TABLES, *TABLES.values(), BOUNDARY, *(f"{row[1]} {row[2]}" for row in BANNED)]
+    lists = [*LAYERS, *MODULES, *TABLES, *TABLES.values(), BOUNDARY, WRITERS,
+             *(f"{row[1]} {row[2]}" for row in BANNED)]
     return [f"scripts/checks/tidy.py: {pattern} matches no file" for pattern in sorted(set(" ".join(lists).split()))
             if not any(matches(pattern, path) for path in paths)]
 
@@ -199,6 +200,53 @@ def words(path, code, found):
         if matches(where, path) and not matches(allowed, path):
             for match in re.finditer(pattern, code):
                 found.append(f"{path}:{line_of(code, match.start())}: {match.group()}: {why}")
+
+
+def call_arguments(code: str, start: int) -> list[slice]:
+    """Returns where each argument is, in the call whose first argument begins at `start`."""
+    found, depth = [], 0
+    for at in range(start, len(code)):
+        depth += (code[at] in "([{") - (code[at] in ")]}")
+        if depth < 0 or (depth == 0 and code[at] == ","):
+            found.append(slice(start, at))
+            start = at + 1
+        if depth < 0:
+            break
+    return found
+
+
+def may_read_sentence(function: str, arguments: list[str]) -> bool:
+    """Comparing two whole strings reads neither, unless one is a phrase that the code spells out."""
+    if function in ("strcmp", "strcasecmp") and not any(re.fullmatch(r'"\S+ .*"', one) for one in arguments):
+        return False
+    if arguments[1] in (r'"\n"', r"'\n'") or (function == "strchr" and arguments[0].startswith('"')):
+        return False  # It finds the end of a line, or classifies one character.
+    searched = next((one for one in arguments if not one.startswith('"')), "")
+    variable = re.sub(r"(\.items)?\[[^]]*\]$| \+ .*", "", searched)
+    return re.split(r"[\W_]", variable)[-1] not in NOT_SENTENCES
+
+
+def sentence_readers(path: str, text: str, code: str) -> dict[tuple[str, str], int]:
+    """Maps (file, function) to the line of a call in it that may read a sentence."""
+    starts = [(number, re.findall(r"(\w+)\(", head)) for number, head in function_heads(code.splitlines())]
+    readers = {}
+    for call in SEARCH.finditer(code):
+        if may_read_sentence(call[1], [text[one].strip() for one in call_arguments(code, call.end())]):
+            line = line_of(code, call.start())
+            function = next((names[0] for number, names in reversed(starts) if number <= line), "")
+            readers[path, function] = line
+    return readers
+
+
+def unlisted_readers(readers: dict[tuple[str, str], int]) -> list[str]:
+    """Compares the functions that search strings with READERS, in both directions."""
+    rows = [line.split() for line in pathlib.Path(READERS).read_text().splitlines() if line[:1] not in ("", "#")]
+    listed = {(path, function) for path, *functions in rows for function in functions}
+    unlisted = [f"{path}:{line}: {function} searches a string that may be one of raftsim's sentences: "
+                f"pass the fact itself, or see {READERS}"
+                for (path, function), line in readers.items() if (path, function) not in listed]
+    return unlisted + [f"{READERS}: {path}:{function} no longer searches a string"
+                       for path, function in sorted(listed - readers.keys())]
 
 
 def includes(path, text, graph, found):
@@ -316,7 +364,7 @@ def proofs(found):
 
 
 def main():
-    graph, headers, texts, found = {}, {}, {}, []
+    graph, headers, texts, readers, found = {}, {}, {}, {}, []
     files = [file for folder in ("raft", "sim", "tests") for kind in ("c", "h", "def")
              for file in sorted(pathlib.Path(folder).rglob(f"*.{kind}"))]
     for file in files:
@@ -333,6 +381,8 @@ def main():
         product = not path.startswith("tests/")
         heads(path, lines, found)
         includes(path, text, graph, found)
+        if matches(WRITERS, path):
+            readers |= sentence_readers(path, text, code)
         if product and path != STRING_ALLOCATOR:
             globals_in(path, code, found)
         if file.suffix == ".h":
@@ -340,6 +390,7 @@ def main():
         if file.suffix == ".h" and product:
             headers[path] = code
     found += unmatched_patterns([str(file) for file in files])
+    found += unlisted_readers(readers)
     found += shared_type_names(headers)
     found += documented_twice(texts)
     rings(graph, found)

@@ -59,9 +59,9 @@ static const char *term_word(const struct campaign_table *table)
 
 const char *campaign_why(enum trigger trigger)
 {
-    static const char timeout[] = "timeout: ";
-    const char *name = trigger_name(trigger);
-    return strncmp(name, timeout, strlen(timeout)) == 0 ? name + strlen(timeout) : name;
+    if (trigger == TRIGGER_LEADER_LOST)
+        return "leader lost";
+    return trigger == TRIGGER_HEARTBEATS_LATE ? "heartbeats late or lost" : trigger_name(trigger);
 }
 
 static const char *campaign_result_text(const struct campaign_row *row)

@@ -1,6 +1,7 @@
 #include "sim/show/judgement.h"
 
 #include "sim/base/object.h"
+#include "sim/base/paths.h"
 #include "sim/observe/run/run.h"
 
 static const struct {
@@ -63,6 +64,11 @@ bool judgement_tells(const struct judgement *judgement, struct subject subject)
         if (subjects_are_same(&judgement->also.items[i], &subject))
             return true;
     return subjects_are_same(&judgement->subject, &subject);
+}
+
+const char *with_full_stop(const char *reason)
+{
+    return ends_with(reason, ".") ? reason : str("%s.", reason);
 }
 
 const char *judgement_line(const struct judgement *judgement)

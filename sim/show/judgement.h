@@ -54,6 +54,8 @@ enum judgement_word judgement_word_for(int exit_status, enum light light);
 const char *judgement_word_name(enum judgement_word word);
 enum light judgement_word_light(enum judgement_word word);
 
+/* A reason is a clause or whole sentences. Returns it with a full stop at its end. */
+const char *with_full_stop(const char *reason);
 /* Returns the judgement as one unwrapped line, as for a JUnit message. */
 const char *judgement_line(const struct judgement *judgement);
 

@@ -79,21 +79,27 @@ static const char *time_summary(const struct result_times *times)
 
 /* ---- the lines of each result ---- */
 
-/* Returns "partitions: ", "controller: " or "Raft: ", to tell partition leaders from the Raft
- * leader. A scenario without Kafka topics has only a Raft leader, so its label is "". */
+/* Returns "partitions", "controller" or "Raft", to tell partition leaders from the Raft leader. A
+ * scenario without Kafka topics has only a Raft leader, so its label is "". */
+static const char *leader_label(const struct results *results, const struct leader_results *leaders)
+{
+    if (leaders == &results->partitions)
+        return "partitions";
+    return !results->topics ? "" : results->controller ? "controller" : "Raft";
+}
+
 static const char *leader_prefix(const struct results *results,
                                  const struct leader_results *leaders)
 {
-    if (leaders == &results->partitions)
-        return "partitions: ";
-    return !results->topics ? "" : results->controller ? "controller: " : "Raft: ";
+    const char *label = leader_label(results, leaders);
+    return IF(*label, "%s: ", label);
 }
 
-/* Returns the beginning of a line, such as "crash: ". If `whose` is not empty, the line begins with
- * both, such as "partitions (crash): ". */
+/* Returns the beginning of a line, such as "crash: ". If the label `whose` is not empty, the line
+ * begins with both, such as "partitions (crash): ". */
 static const char *cause_prefix(const char *whose, const char *cause)
 {
-    return *whose ? str("%.*s (%s): ", (int)strcspn(whose, ":"), whose, cause) : str("%s: ", cause);
+    return *whose ? str("%s (%s): ", whose, cause) : str("%s: ", cause);
 }
 
 static bool has_convergence_data(const struct leader_results *leaders)
@@ -175,7 +181,7 @@ static const char *raft_convergence_line(const struct results *results)
     if (raft->elections.total && !has_convergence_data(raft))
         times = "unknown (the cold start of real servers is not timed)";
     else if (results->only_cold_starts)
-        prefix = cause_prefix(prefix, "cold start");
+        prefix = cause_prefix(leader_label(results, raft), "cold start");
     else if (!*prefix && *per_run_line(results, RESULT_CONVERGENCE))
         prefix = "all elections: ";
     const char *wins =
@@ -258,7 +264,7 @@ static struct strs churn_lines(const struct results *results)
 static void add_cause_lines(const struct results *results, const struct leader_results *leaders,
                             uint32_t most, struct strs *lines)
 {
-    const char *whose = leader_prefix(results, leaders);
+    const char *whose = leader_label(results, leaders);
     uint32_t named = leaders->cause_count <= most + 1 ? leaders->cause_count : most;
     struct result_times others = {.longest.known = true};
     for (uint32_t i = 0; i < leaders->cause_count; i++) {

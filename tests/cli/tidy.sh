@@ -11,6 +11,10 @@ echo 'void order(void) { qsort(0, 0, 1, 0); }' | tee -a "$tree/raft/log.c" >>"$t
 echo 'void hurry(void) { __builtin_prefetch(0); }' >>"$tree/sim/observe/invariants/read_never_lost.c"
 sed -i 's/^struct job_batch {/struct scenario {/' "$tree/sim/study/batch/batch.h"
 sed -i 's|^bool run_step(|/* Runs one event. */\n&|' "$tree/sim/observe/run/steps.c"
+printf 'bool is_%s(const char *%s)\n{\n    return %s;\n}\n' >>"$tree/sim/study/suite/cause.c" \
+    lost heading 'starts_with(heading, "Failover")' cut words 'strcspn(words, ";") > 0' \
+    late reason 'strcmp(reason, "no leader") == 0' json path 'ends_with(path, ".json")'
+sed -i 's/ends_with(reason, ".")/true/' "$tree/sim/show/judgement.c"
 mv "$tree/sim/cluster/actions" "$tree/sim/cluster/faults"
 echo 'check 999.0 tests/cli/gone.sh' >>"$tree/tests/tiers.txt"
 (cd "$tree" && scripts/checks/tidy.py) >"$folder/out" 2>"$folder/err"
@@ -23,6 +27,10 @@ holds "  and in raft/" said "raft/log.c:.* qsort: use stable_sort"
 holds "a safety rule may not prefetch" said "read_never_lost.c:.* __builtin_prefetch"
 holds "two headers may not define one type name" said " and .*batch.h: each defines a type called scenario"
 holds "a function may not be documented twice" said "steps.c:.* run_step is already documented in .*steps.h"
+holds "no function may read a sentence, even in a file that parses other text" \
+    says "is_lost searches a string" "is_cut searches a string" "is_late searches a string"
+holds "  but a path may be searched" lacks is_json
+holds "  and an exception that is not needed is named" said "judgement.c:with_full_stop no longer searches"
 holds "a pattern that matches no file is named" said "sim/cluster/actions matches no file"
 holds "a folder that the list lacks is named" said "faults/crash.c: belongs to no layer"
 holds "the list of tiers is checked" said "tiers.txt:.* tests/cli/gone.sh does not exist"

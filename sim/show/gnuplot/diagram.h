@@ -44,6 +44,7 @@ struct axis {
     const char *label; /* the quantity, with its unit unless `time` is set */
     bool time;         /* values are in ms, and shown in s if `to` is above a second */
     bool share;        /* values are fractions, and shown in percent */
+    bool percent;      /* values are percentages */
     bool log, whole;   /* logarithmic scale; ticks only at whole numbers */
     bool tail;         /* percentile scale: 0.9, 0.99 and 0.999 are evenly spaced */
     bool lanes;        /* the ticks name categories, such as brokers, so there is no grid */

@@ -20,7 +20,7 @@ static const char *axis_value(const struct axis *axis, double value)
         return axis_value_text(axis, value);
     double shown = axis->tail ? 100 - 100 * pow(10, -value) : value;
     return str("%s%s", str_number(shown, value < 1 ? 4 : 2),
-               IF(axis->tail || ends_with(axis->label, "(%)"), " %%"));
+               IF(axis->tail || axis->percent, " %%"));
 }
 
 /* Returns a tooltip, such as "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */

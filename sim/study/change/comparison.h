@@ -27,6 +27,7 @@ struct tolerance {
     double least_ms;
     double least_outage_ms; /* for each outage, in the total time without a leader */
     const char *title;      /* of the criterion; NULL: the user named the metric */
+    bool is_main_result;    /* Raft's failover or convergence, which every comparison shows */
     bool of_cold_start;     /* it is compared only because A lost no leader */
     bool without_churn;     /* another comparison judges deposed leaders and rising terms */
     uint32_t rivals; /* the other criteria, each of which is another chance of a false alarm */

@@ -288,6 +288,8 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     bool of_controller = row->episodes == OUTAGES_OF_FAILOVER && row->with_churn &&
                          scenario->elector && scenario->elector->controller;
     tolerance.title = of_controller ? "controller failover" : row->title;
+    tolerance.is_main_result = row->episodes == OUTAGES_OF_FAILOVER && !row->secondary &&
+                               !chosen->secondary && !of_controller;
     if (chosen->secondary && row->episodes != OUTAGES_NONE)
         tolerance.title = runs->metrics[chosen->metric].name;
     /* Ignore outages that differ by under 10 ms, or by under 1 % of the election timeout if that

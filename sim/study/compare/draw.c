@@ -125,7 +125,7 @@ void chart_both_curves(const struct comparison *c, const char *const names[2],
         text_add(&diagram->note, "; the controller, not partitions");
     diagram->x =
         (struct axis){.label = chart_metric_name(c), .time = compared_metric(c)->unit == UNIT_MS};
-    diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
+    diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 100};
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
         axis_fit(&diagram->x, &samples, 1);

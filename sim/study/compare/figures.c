@@ -1,7 +1,5 @@
 #include "sim/study/compare/figures.h"
 
-#include <string.h>
-
 #include "sim/study/compare/limit_charts.h"
 
 static void set_count_of_total(struct result_summary *summary, int side, uint64_t count,
@@ -21,6 +19,7 @@ struct result_summary summarise_harm(const struct harm_comparison *harms, uint32
         summary.result =
             change->against[0] + change->against[1] ? "not significant" : "not counted";
     summary.title = str("%s (runs)", harm_row_title(row));
+    summary.is_main_result = row == HARM_term_churn;
     for (int side = 0; side < 2; side++)
         set_count_of_total(&summary, side, change->runs[side], harms->seeds);
     return summary;
@@ -74,12 +73,15 @@ static struct result_summary summarise_statistic(const struct comparison *c,
     struct result_summary summary = {
         is_time && !c->by_outages ? SUMMARY_OF_TIMES : SUMMARY_OF_AMOUNT, .unit = "value",
         .is_time = is_time, .values = {change->a, change->b}, .result = rating_name(c->verdict)};
-    if (c->by_outages)
+    if (c->by_outages) {
         summary.title = "time without a leader per run";
-    else
-        summary.title =
-            str("%s %s", c->tolerance.title ? c->tolerance.title : c->runs->metrics[c->metric].name,
-                change->name);
+    } else {
+        const char *name = c->runs->metrics[c->metric].name;
+        const char *title = c->tolerance.title ? c->tolerance.title : name;
+        summary.title = str("%s %s", title, change->name);
+        summary.is_metric_name = title == name;
+        summary.is_main_result = c->tolerance.is_main_result && change != &c->changes[CHANGE_P999];
+    }
     for (int side = 0; side < 2; side++)
         summary.texts[side] = summary.values[side].known
                                   ? compared_amount(c, summary.values[side].number)
@@ -115,15 +117,15 @@ static struct result_summary summarise_objective(const struct compare_report *re
 {
     const struct objective_answer *before =
         find_matching_objective(&report->variants[0].objectives, answer);
-    return (struct result_summary){SUMMARY_OF_OBJECTIVE,
-                                   str("%s %s", answer->objective->text, answer->limit->text),
-                                   .texts = {before ? before->value_text : "-", answer->value_text},
-                                   .result = objective_state_name(answer->state)};
+    return (struct result_summary){
+        SUMMARY_OF_OBJECTIVE, str("%s %s", answer->objective->text, answer->limit->text),
+        .texts = {before ? before->value_text : "-", answer->value_text},
+        .result = objective_state_name(answer->state), .is_metric_name = true};
 }
 
 const char *result_summary_heading(const struct result_summary *summary)
 {
-    return strpbrk(summary->title, "._") ? summary->title : str_capital(summary->title);
+    return summary->is_metric_name ? summary->title : str_capital(summary->title);
 }
 
 const char *chart_metric_name(const struct comparison *c)

@@ -14,7 +14,9 @@ struct result_summary {
     bool is_time;
     struct value values[2];
     const char *texts[2];
-    const char *result; /* the verdict, such as "better" or "missed" */
+    const char *result;  /* the verdict, such as "better" or "missed" */
+    bool is_metric_name; /* the title begins with a metric's name, which must keep its case */
+    bool is_main_result; /* the table of convergence, term churn and failover has it already */
 };
 
 struct result_summary summarise_harm(const struct harm_comparison *harms, uint32_t row);

@@ -147,11 +147,9 @@ static void add_failover_rows(struct side_by_side *table, bool partitions)
 static void add_headline_row(const struct compare_report *report, struct grid *grid)
 {
     struct result_summary lead = summarise_main_result(report);
-    if (lead.kind == SUMMARY_OF_OBJECTIVE || strcmp(lead.texts[0], lead.texts[1]) == 0)
+    if (lead.kind == SUMMARY_OF_OBJECTIVE || lead.is_main_result ||
+        strcmp(lead.texts[0], lead.texts[1]) == 0)
         return;
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-        if (starts_with(result_summary_heading(&lead), result_name(kind)))
-            return; /* the table has a row of this name */
     GRID_ROW(grid, result_summary_heading(&lead), "", lead.texts[0], lead.texts[1]);
 }
 

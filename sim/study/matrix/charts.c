@@ -490,7 +490,7 @@ static void draw_distributions(struct canvas *canvas)
     }
     strs_add(&canvas->notes, IF(shown < rows, "%u of %u rows", shown, rows));
     diagram->x = value_axis(what, true, extent);
-    diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
+    diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 100};
     draw_chart_into_page(
         canvas, "curves",
         SENTENCES("Each curve is one row of the table.",

@@ -82,11 +82,10 @@ static struct judgement judge_row(const struct matrix *matrix, uint32_t row)
     const struct first_miss *missed = &matrix_row_variant(matrix, row)->missed;
     const struct sweep sweep = row_sweep_without_checks(matrix, row);
     const struct judgement own = sweep_judgement(&(struct sweep_report){.sweep = &sweep});
-    const char *reason = own.reason;
     if (own.word == JUDGED_PASS && *missed->name)
         return judgement_of(JUDGED_WARN, str("%s fails (%s).", missed->name, missed->value));
     return judgement_around(own, own.word,
-                            SENTENCES(ends_with(reason, ".") ? reason : str("%s.", reason),
+                            SENTENCES(with_full_stop(own.reason),
                                       describe_cold_failures(&own.subject, &sweep.results)));
 }
 

@@ -95,7 +95,7 @@ const char *describe_fault_result(const struct compared_fault *fault)
     else
         reason =
             SENTENCES(IF(fault->result.rating == RATING_WORSE, "B is worse."), fault->b->reason);
-    return ends_with(reason, ".") ? reason : str("%s.", reason);
+    return with_full_stop(reason);
 }
 
 /* A row can also be outweighed while its runs are too few to tell whether B is slower. */

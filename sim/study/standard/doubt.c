@@ -90,7 +90,7 @@ struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool
     const char *contradiction = cluster->contradiction;
     bool is_unsettled = contradiction && !cluster->flag_overrides_contradiction;
     const char *reason = SENTENCES(
-        IF(contradiction, "%s%s", contradiction, ends_with(contradiction, ".") ? "" : "."),
+        contradiction ? with_full_stop(contradiction) : "",
         cluster->file && !is_unsettled ? describe_assumed_sizes(cluster, NULL) : "",
         IF(cluster->unread_topic,
            "Topic %s was not tested, because its replicas (--replicas) or min ISR are unknown.",

@@ -156,7 +156,7 @@ static struct chart_words fill_latency_percentile_chart(const struct study *stud
     text_add(&diagram->note, ", n = %s", str_count(samples->all));
     if (samples->count < samples->all)
         text_add(&diagram->note, ", %s unfinished", str_count(samples->all - samples->count));
-    diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
+    diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 103};
     const struct chart_words words = add_curves_and_fit_x_axis(study, &latency, diagram);
     add_percentile_marks(study, &latency, diagram);
     free(samples->items);

@@ -55,7 +55,7 @@ static void fill_objective_curves_and_limits(const struct study *study, struct d
     text_add(&diagram->title, "Objectives: times and their limits");
     chart_note(study, diagram);
     diagram->x = time_axis("duration", 0, most, most);
-    diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
+    diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 103};
 }
 
 const struct chart chart_objectives = {

@@ -112,6 +112,7 @@ static struct chart_words fill(const struct study *study, struct diagram *diagra
     chart_note(study, diagram);
     text_add(&diagram->note, ", %s", group->words);
     diagram->x.label = "percentile of the total time (%)";
+    diagram->x.percent = true;
     diagram->y = (struct axis){.label = "mean time", .time = true};
     draw_bars(diagram, bars, count);
     free(totals.items);
