@@ -148,10 +148,20 @@ static enum level rate_against_limit(const struct sums *sums, const struct fix_r
     return is_at_most_percent(sums->amount, 85) ? LEVEL_LOWER : LEVEL_SAME;
 }
 
-/* Returns true if a shorter time without a partition leader is a real gain. A partition with a
- * leader may still refuse writes, and a longer timeout keeps a leader that nobody reaches. So the
- * clients' wait must fall. If the fix ends the outage, the clients may be waiting for something
- * else: then it is enough that the partitions accept writes sooner, or that a fault is gone. */
+/* Returns true if the goal is an outage of the leader that serves the clients, which a controller
+ * is not. Raft's measure adds up all outages, so removing a fault may end any one of them. */
+static bool must_restore_service(const struct goal *goal, const struct fix *fix)
+{
+    if (goal->gauge == GAUGE_LEADERLESS)
+        return goal->harm == HARM_long_outage && !goal->of_partitions &&
+               !(fix->traits & REMOVES_FAULTS);
+    return goal->gauge == GAUGE_PARTITION || (goal->gauge == GAUGE_LENGTH && goal->of_writes);
+}
+
+/* Returns true if a shorter time without a leader is a real gain. A leader may still be unable to
+ * commit writes, and a longer timeout keeps a leader that nobody reaches. So the clients' wait must
+ * fall. If the fix ends the outage, the clients may be waiting for something else: then it is
+ * enough that the partitions, if any, accept writes sooner, or that a fault is gone. */
 static bool restores_service(const struct sums *sums, const struct fix *fix, enum level level)
 {
     return is_at_most_percent(sums->wait_ns, 85) ||
@@ -312,8 +322,7 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     if ((sums.runs - unlike) * 2 < count ||
         (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
-    if ((goal->gauge == GAUGE_PARTITION || (goal->gauge == GAUGE_LENGTH && goal->of_writes)) &&
-        !restores_service(&sums, fix, judgement.level))
+    if (must_restore_service(goal, fix) && !restores_service(&sums, fix, judgement.level))
         judgement.level = LEVEL_SAME;
     /* A stalled leader is noticed by the requests that wait for it. Fewer of those are no gain. */
     if (fix->traits & HURRIES_CLIENTS && !fix->second &&
