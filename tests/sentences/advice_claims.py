@@ -64,7 +64,7 @@ INSTRUCTIONS = {
     "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
     "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
     "(halve|lengthen|shorten) the election timeout": r"cluster\.raft\.", "promote the non-voting": r"cluster\.voters=|\.as=voter",
-    "move a voter": r"cluster\.zones",
+    "move a voter": r"cluster\.zones", "let systemd or Kubernetes restart": r"cluster\.restart_after=",
     "if the brokers that failed together": r"zones\.rack", "remove each voter|retire servers": r"remove-node"}
 # A real setting in an instruction, and the scenario key that must get the same value.
 SETTINGS = {r"replication factor (\d+)": "replication_factor", r"min\.insync\.replicas = (\d+)": "min_insync_replicas",

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/cluster/world/world.h"
 #include "sim/explain/advice/fix.h"
 #include "sim/scenario/system_settings.h"
 
@@ -139,6 +140,21 @@ static void propose_nonblocking_writes(struct fixes *fixes)
 
 /* ---- dead servers ---- */
 
+/* Proposes a supervisor, if a process exited by itself and was down at the end. */
+static void propose_supervisor(struct fixes *fixes)
+{
+    static const struct fix_kind restarted = {
+        EFFORT_STEP, KEEPS_DATA,
+        .does = "Let systemd or Kubernetes restart a process that exits: it then tries again "
+                "without an operator"};
+    const struct scenario *scenario = fixes->scenario;
+    bool exited = false;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        exited |= world_of(fixes->run->cluster)->nodes[id].panicked;
+    if (exited && !scenario->restarts_exited)
+        fix_set(fix_add(fixes, &restarted), "cluster.restart_after=10s");
+}
+
 /* Some systems have a setting that makes the leader remove dead servers. Turns on each boolean
  * setting of the system `preset` to find that one. Returns how long the leader then waits before a
  * removal, or 0 if there is no such setting. */
@@ -224,6 +240,7 @@ void propose_raft_option_fixes(struct fixes *fixes)
     propose_application_fixes(fixes);
     propose_safer_reads(fixes);
     propose_dead_server_settings(fixes);
+    propose_supervisor(fixes);
     for (size_t i = 0; i < countof(toggles); i++)
         propose_option_toggle(fixes, &toggles[i]);
     propose_nonblocking_writes(fixes);
