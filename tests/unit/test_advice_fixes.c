@@ -57,6 +57,10 @@ static void check_with_harm(const struct row *row, enum harm_id harm)
 #define LINK(more) "'from': 'n1', 'to': 'n2', 'both': true" more
 #define OVERRIDES(overrides) RAFT_WITH("'nodes': 3, 'overrides': {" overrides "}", "")
 #define SPARE RAFT_WITH("'nodes': 4, 'voters': ['n1', 'n2', 'n3']", "")
+#define CANNOT_REGISTER(more)                                                                      \
+    "'duration': '70s', 'cluster': {'nodes': 3, 'controllers': ['n3'], 'raft': {'preset': "        \
+    "'kraft-3.9'}" more "}, 'topics': [{'name': 't', 'partitions': 1, " REPLICAS(                  \
+        1, 1) "}]" TIMELINE(AT("0s", "isolate", "n2"))
 
 static const struct row options[] = {
     {"pre-vote is off", PRESET("etcd-3.4", ""), "Turn pre-vote on", R "pre_vote=true",
@@ -99,6 +103,11 @@ static const struct row options[] = {
     {"dead servers stay for 60 s", OPTIONS("'remove_dead_after': '60s'"), "remove dead servers",
      NONE},
     {"etcd cannot remove dead servers", PRESET("etcd-3.5", ""), "remove dead servers", NONE},
+    {"a broker exits for good", CANNOT_REGISTER(""), "process that exits",
+     "cluster.restart_after=10s"},
+    {"it is restarted already", CANNOT_REGISTER(", 'restart_after': '30s'"), "process that exits",
+     NONE},
+    {"a crash is no exit", NODES(3) THEN(AT("5s", "crash", "n1")), "process that exits", NONE},
     {"local reads", OPTIONS("'read': 'local'") READS, "quorum reads", R "read=index"},
     {"one node reads locally",
      RAFT_WITH("'nodes': 3, 'overrides': {'n3': {'read': 'local'}}", ", 'read': 'index'") READS,
@@ -269,6 +278,7 @@ static const struct row removals[] = {
 };
 
 #define ZONES(count, zones) RAFT_WITH("'nodes': " #count ", 'zones': " zones, "")
+#define NAMES_ALL "'from': ['n1', 'n2'], 'to': 'n3', 'add': '1ms'"
 static const struct row members[] = {
     {"the quorum survived", NODES(3) THEN(CRASH("'n1'")), "voters instead", NONE},
     {"3 voters become 5", NODES(3) THEN(CRASH("'n1', 'n2'")), "voters instead", "cluster.nodes=5",
@@ -279,7 +289,27 @@ static const struct row members[] = {
      "cause: a cluster of 2 voters, which cannot survive"},
     {"a crash of all would hit new voters too", NODES(3) THEN(CRASH("'n1', 'n2', 'n3'")),
      "voters instead", NONE},
-    {"so might a link fault", NODES(3) THEN(CRASH("'n1', 'n2'") AND DO("6s", "cut", LINK(""))),
+    {"so might a link fault that names all voters",
+     NODES(3) THEN(CRASH("'n1', 'n2'") AND DO("6s", "delay", NAMES_ALL)), "voters instead", NONE},
+    {"that does not matter if it is over before the outage",
+     NODES(3) THEN(DO("9s", "crash", "'node': ['n1', 'n2']")
+                       AND DO("1s", "delay", NAMES_ALL ", 'for': '1s'")),
+     "voters instead", "cluster.nodes=5"},
+    {"one bad link spares an old voter as it does a new one",
+     NODES(3) THEN(CRASH("'n1', 'n2'") AND DO("6s", "cut", LINK(""))), "voters instead",
+     "cluster.nodes=5"},
+    {"a fault on all links hits new voters in the rerun",
+     NODES(3) THEN(CRASH("'n1', 'n2'") AND DO("1s", "loss", "'probability': 0.01")),
+     "voters instead", "cluster.nodes=5"},
+    {"so does a fault on all nodes",
+     NODES(3) THEN(CRASH("'n1', 'n2'") AND DO("1s", "slow", "'node': 'all', 'add': '1ms'")),
+     "voters instead", "cluster.nodes=5"},
+    {"a roll of instant restarts would reach new voters too",
+     NODES(3) THEN(AT("2s", "restart", "n3") AND AT("3s", "restart", "n2") AND AT(
+         "5s", "restart", "n1") AND AT("20s", "isolate", "n1") AND AT("20s", "isolate", "n2")),
+     "voters instead", NONE},
+    {"a partition that lists all voters leaves out the new ones",
+     NODES(4) THEN(DO("5s", "partition", "'sides': [['n1', 'n2'], ['n3', 'n4']]")),
      "voters instead", NONE},
     {"an isolated node is cut off from new voters too",
      NODES(3) THEN(CRASH("'n1'") AND DO("5s", "partition", "'sides': [['n2'], ['n1', 'n3']]")),
@@ -360,6 +390,16 @@ static const struct row procedures[] = {
     {"a crash after a join may be a retirement",
      SPARE THEN(AT("5s", "add-node", "n4") AND AT("9s", "crash", "n1")), "before you stop",
      "timeline[2].do=stop " HANDS_OVER},
+    {"so may a deleted machine",
+     SPARE THEN(AT("5s", "add-node", "n4") AND AT("9s", "destroy", "n1")), "etire servers",
+     "timeline[3]=" AT("9s", "remove-node",
+                       "n1") " timeline[2].at=13s timeline[2].node=n1 duration=34s | "
+                             "timeline[3]=" AT(
+                                 "29s", "remove-node",
+                                 "n1") " timeline[2].at=53s timeline[2].node=n1 duration=74s",
+     "If the downtime was planned"},
+    {"a machine that is lost without a join is not", NODES(3) THEN(AT("9s", "destroy", "n1")),
+     "etire servers", NONE},
     {"a crash before a join is not",
      SPARE THEN(AT("5s", "crash", "n1") AND AT("9s", "add-node", "n4")), "before you stop", NONE},
     {"one node of each zone may be a retirement", ZONES(4, "['a', 'b']") THEN(CRASH("'n1', 'n2'")),
@@ -570,6 +610,7 @@ static const struct row topics[] = {
     NODES(3)                                                                                       \
     ", 'clients': [{'propose': {'every': '100ms'}, 'timeout': '1s'}]" THEN(                        \
         AT("5s", "apply-stall", "n1"))
+#define HUNG_DISK NODES(3) THEN(AT("5s", "disk-stall", "n2"))
 static const struct {
     enum harm_id harm;
     struct row row;
@@ -581,6 +622,14 @@ static const struct {
      {"pre-vote may prevent one", PRESET("etcd-3.4", ""), "pre-vote", R "pre_vote=true"}},
     {HARM_data_lost, {"pre-vote saves no data", PRESET("etcd-3.4", ""), "pre-vote", NONE}},
     {HARM_no_leader, {"a timeout may end an outage", NODES(3), "Halve", TIMEOUT("500ms", "1s")}},
+    {HARM_client_outage,
+     {"stopping a hung node may serve clients", HUNG_DISK, "with SIGTERM (",
+      "timeline[2]=" AT("9s", "stop", "n2")}},
+    {HARM_followers_behind,
+     {"it only hides a lagging follower", HUNG_DISK, "Stop the faulty", NONE}},
+    {HARM_replica_out_of_sync,
+     {"or a replica that is out of sync", USUAL TIMELINE(AT("5s", "disk-stall", "n2")),
+      "Stop the faulty", NONE}},
     {HARM_clients_unserved, {"no timeout ends a stall", STALL, "Halve", NONE}},
     {HARM_clients_unserved,
      {"removing the stall does", STALL, "from stalling", "timeline[1].for=0s"}},

@@ -133,6 +133,12 @@ static const struct row searches[] = {
          TIMELINE(DO("4s", "reassign", "'topic': 't', 'partition': 0, 'to': ['n3']")
                       AND AT("8s", "crash", "n3")),
      "cause: the reassignment ... +timeline[0]=null"},
+    {"brokers that exited before the controller returned need a supervisor",
+     SECONDS(30) KAFKA(4, REPLICAS(1, 1))
+         PRODUCER("") ", 'elector': {'registration': '5s'}" TIMELINE(
+             DO("4s", "crash", "'node': ['n2', 'n3', 'n4'], 'for': '12s'")
+                 AND FOR("4s", "crash", "n1", "1s")),
+     "+cluster.restart_after=10s;"},
     {"stopping a hung leader ends an outage that has begun",
      SECONDS(30) PRESET("nomad", "") ", 'clients': [{'propose': {'every': '500ms'}, 'timeout': "
                                      "'1s'}]" THEN(FOR("2s", "disk-stall", "n1", "25s")),
@@ -153,6 +159,13 @@ static const struct row searches[] = {
 #define ON_ONE_SEED(fault) \
     SECONDS(10) VOTERS(3, "etcd-3.4") \
     ", 'chaos': [{'every': {'uniform': ['1s', '12s']}, 'from': '3s', " fault "}]"
+/* The followers cannot reach the leader n1, and leave the ISR after 15 s. */
+#define UNREACHABLE(elr, length) \
+    SECONDS(80) KAFKA(6, REPLICAS(3, 2)) PRODUCER("") \
+    ", 'network': {'transport': 'tcp'}, 'elector': {'replica_lag': '15s', 'elr': " #elr "}" \
+    TIMELINE(DO("4s", "block-dial", "'to': 'n1'" length) AND DO("4s", "reset-connection", "'to': 'n1'"))
+#define STOP_N1 "timeline[2]={'at': '14s', 'do': 'stop', 'node': 'n1'}"
+#define MOVE_FROM_N1 "timeline[2]={'at': '14s', 'do': 'reassign'"
 #define INVENTED ", 'invented_delays': true"
 #define SHORTER "cluster.raft.election_ticks=5"
 #define NO_SHORTER "!" SHORTER "; ... !" SHORTER " "
@@ -217,6 +230,20 @@ static const struct rejection {
       THEN(FOR("4s", "apply-stall", "n1", "3s")
       AND DO("6s", "disk-slow", "'node': 'n1', 'fsync': '2s'")),
       "-timeline[3]={'at': '3s', 'do': 'transfer', 'to': ['n2']} (adds"}},
+    {{"late in the fault, a stop takes the partition offline, and a move ends nothing",
+      UNREACHABLE(false, ""), "-" MOVE_FROM_N1 " ... -" STOP_N1 " ... !(now)"}, 1},
+    {{"nor does a move if the outage ends with its fault",
+      UNREACHABLE(false, ", 'for': '74s'"), "-" MOVE_FROM_N1 " ... !(now)"}, 1},
+    {{"with eligible leader replicas, the late stop works",
+      UNREACHABLE(true, ""), "+" STOP_N1 " (now)"}, 1},
+    {{"killing a frozen broker helps only early, and does no harm later",
+      SECONDS(60) KAFKA(6, REPLICAS(3, 2)) PRODUCER("") ", 'network': {'transport': 'tcp'}"
+      TIMELINE(AT("4s", "pause", "n1")),
+      "+timeline[1]={'at': '14s', 'do': 'crash', 'node': 'n1'}"}, 1},
+    {{"a stopped follower only escapes a limit on its lag",
+      SECONDS(20) ETCD WRITER("1s") THEN(AT("2s", "apply-stall", "n2"))
+      ", 'expect': {'followers.lag_ms': '<= 10s'}",
+      "+timeline[1].for=0s ... !'do': 'stop'"}, 1},
     {{"the fix harms a rolling restart",
       SECONDS(20) KAFKA(5, REPLICAS(2, 2)) PRODUCER(", 'acks': 1")
       TIMELINE(FOR("5s", "isolate", "partition-leader:t/0", "12s")),

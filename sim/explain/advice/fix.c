@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "sim/cluster/sets.h"
+#include "sim/observe/measure/outage.h"
+#include "sim/observe/run/expectation.h"
 #include "sim/scenario/edits.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/study/needless/fault_effect.h"
@@ -183,6 +185,15 @@ struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed 
     return nodes;
 }
 
+uint64_t longest_outage_ns(const struct fixes *fixes, uint64_t from_ns, uint64_t to_ns)
+{
+    uint64_t longest_ns = 0;
+    for (struct outage one = {0}; outage_next(fixes->run->measures, OUTAGES_OF_ALL, &one);)
+        if (!one.cold_start && one.from_ns < to_ns && one.to_ns > from_ns)
+            longest_ns = max_u64(longest_ns, min_u64(one.to_ns, to_ns) - one.from_ns);
+    return longest_ns;
+}
+
 /* Returns the entry's index in its list in the scenario: "timeline" or "chaos". */
 static uint32_t entry_index(const struct scenario *scenario, const struct item *entry)
 {
@@ -256,11 +267,25 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
 }
 
+/* Returns true if the goal's measure ignores a node that is down, however far behind that is. */
+static bool counts_only_running_nodes(const struct goal *goal)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    if (goal->gauge != GAUGE_LIMIT)
+        return goal->harm == HARM_followers_behind || goal->harm == HARM_replica_out_of_sync;
+    return expectation_resolve(goal->limit.check, &ref, &statistic) &&
+           metric_list_contains(harm_at(HARM_followers_behind)->expected_through.high,
+                                ref.metric->name);
+}
+
 /* Returns false if this type of fix cannot cure the run's harm. For example, a change of timing
  * cannot cure data loss. */
 static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
 {
     const struct goal *goal = fixes->goal;
+    if (fix->traits & LOSES_SERVER && counts_only_running_nodes(goal))
+        return false;
     if (goal->harm >= HARM_clients_unserved &&
         harms_have(fixes->run->account.harms, HARM_apply_stalled))
         return fix->traits & (REMOVES_FAULTS | AVOIDS_STALLS);

@@ -67,6 +67,9 @@ struct fix_kind {
     const char *price; /* the drawback of the fix, or NULL if it is negligible */
 };
 
+#define HARMS_OF_OPEN_OUTAGE                                                                       \
+    (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved))
+
 /* How much of the problem remains with a fix. A missed limit is gone if the explained run meets it,
  * and so do most of the other runs that missed it. */
 enum level { LEVEL_GONE, LEVEL_LOWER, LEVEL_SAME };
@@ -119,6 +122,10 @@ struct fix {
      * different settings count as different kinds. */
     uint64_t undone, second_undone;
     struct trial_variant variant;
+    /* Only for a reaction to a fault: the same steps late in that fault, and the longest_outage_ns
+     * until then. */
+    struct trial_variant late;
+    uint64_t waited_ns;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
     const char *does, *condition;
     const char *summary;   /* with `assumes_plan`: the instruction without its "If ..." */
@@ -253,6 +260,9 @@ struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed 
 /* Returns the node that the fault isolated, or 0. The fault must cut all of that node's links in
  * both directions, and no others. It may be written as a partition, a cut or 100 % loss. */
 uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault);
+/* Of the outages of the cluster or a client between these times, returns the greatest length that
+ * one had reached by `to_ns`, or 0. */
+uint64_t longest_outage_ns(const struct fixes *fixes, uint64_t from_ns, uint64_t to_ns);
 /* Returns the nodes' names as a JSON list. A node that a fix adds is named "n" plus its id, with a
  * suffix if that name is taken. */
 const char *node_list_json(const struct scenario *scenario, const struct raft_set *nodes);

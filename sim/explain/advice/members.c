@@ -213,8 +213,7 @@ static uint32_t outages_after_crash(struct trials *trials, const struct trial_va
     trials_run(&only_harms, &crash.variant, 1);
     trials->spent = only_harms.spent;
     trials->check_undecided |= !crash.variant.scores->decided;
-    uint32_t harms = crash.variant.scores->harms;
-    return harms & (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
+    return crash.variant.scores->harms & HARMS_OF_OPEN_OUTAGE;
 }
 
 /* Returns true if some outage lacked a quorum or never ended. After a single fault that left a
@@ -326,46 +325,52 @@ static void propose_rack_awareness(struct fixes *fixes)
 
 /* ---- more voters and brokers ---- */
 
-/* Returns the node whose links to all others the fault hits, if the scenario does not list those
- * others. The fault would then hit its links to an added node too. Otherwise returns 0. */
-static uint32_t node_with_faulty_links(const struct fixes *fixes, const struct deed *fault)
+/* Returns the nodes that the fault hit although it would spare an added node. A link fault's end
+ * that is left out, or is a group such as "all", includes every added node. */
+static struct raft_set nodes_singled_out(const struct fixes *fixes, const struct deed *fault)
 {
-    bool is_sender = raft_set_count(&fault->from) == 1;
-    const struct raft_set *own = is_sender ? &fault->from : &fault->to;
-    const cJSON *peers =
-        json_member(timeline_entry_json(fixes, &fixes->scenario->items[fault->item]),
-                    is_sender ? "to" : "from");
-    bool are_all =
-        !peers || (cJSON_IsString(peers) && is_one_of("all others followers", peers->valuestring));
-    return raft_set_count(own) == 1 && are_all ? raft_set_next(own, 0) : 0;
+    const cJSON *entry = timeline_entry_json(fixes, &fixes->scenario->items[fault->item]);
+    const char *const keys[] = {"node", "from", "to"};
+    const struct raft_set *const ends[] = {&fault->hit, &fault->from, &fault->to};
+    struct raft_set nodes = {0};
+    if (isolated_node(fixes, fault)) {
+        raft_set_add(&nodes, isolated_node(fixes, fault));
+        return nodes;
+    }
+    for (uint32_t side = 0; side < fault->side_count && !fixes->scenario->zone_count; side++)
+        set_add_all(&nodes, &fault->sides[side]);
+    for (size_t i = 0; i < countof(keys); i++) {
+        const cJSON *target = json_member(entry, keys[i]);
+        if (target &&
+            !(cJSON_IsString(target) && is_one_of("all others followers", target->valuestring)))
+            set_add_all(&nodes, ends[i]);
+    }
+    return nodes;
 }
 
 /* Returns true if an added node would escape the faults only because the scenario does not name it.
- * The fix would then look too good. `peers` are the existing voters or brokers. There are two
- * cases:
- * - one kind of fault hit all `peers`, as in a rolling restart, which would really hit the new node
- *   too;
- * - a fault affects the links between named nodes.
- * Always returns false with fewer than three peers. */
+ * The fix would then look too good. That is so if one kind of fault singled out all `peers`, the
+ * existing voters or brokers, as a rolling restart does. A kind that coincides with no outage
+ * matters only for lost data. Always returns false with fewer than three peers. */
 static bool would_new_node_escape_faults(const struct fixes *fixes, const struct raft_set *peers)
 {
-    const struct scenario *scenario = fixes->scenario;
     const struct fault_query any = {0};
     struct raft_set hit[CAUSE_COUNT] = {0};
+    bool matters[CAUSE_COUNT] = {0};
     for (const struct deed *fault = NULL; (fault = fault_next(fixes->run->cluster, &any, fault));) {
-        uint32_t isolated = isolated_node(fixes, fault);
-        if (!isolated && fault->action->cause == CAUSE_LINK)
-            isolated = node_with_faulty_links(fixes, fault);
-        struct raft_set *all = &hit[isolated ? CAUSE_ISOLATE : fault->action->cause];
-        if (isolated)
-            raft_set_add(all, isolated);
-        else if (fault->action->cause == CAUSE_LINK || (fault->side_count && !scenario->zone_count))
+        const struct raft_set nodes = nodes_singled_out(fixes, fault);
+        uint32_t kind = isolated_node(fixes, fault) ? CAUSE_LINK : fault->action->cause;
+        uint64_t settled_ns =
+            min_u64(fault_end_ns(fault), fixes->run->simulated_ns) + settling_ns(fixes->scenario);
+        /* Random faults that pick their victims would pick an added node too. */
+        if (fixes->scenario->items[fault->item].chaos &&
+            (raft_set_count(&nodes) == 1 || !set_empty(&fault->hit)))
+            continue;
+        set_add_all(&hit[kind], &nodes);
+        matters[kind] |= fixes->goal->harm <= HARM_data_lost ||
+                         longest_outage_ns(fixes, fault->began_ns, settled_ns);
+        if (kind && matters[kind] && count_common(peers, &hit[kind]) == raft_set_count(peers))
             return raft_set_count(peers) > 2;
-        else
-            set_add_all(all, &fault->hit);
-        if (fault->action->cause && !scenario->items[fault->item].chaos &&
-            raft_set_count(peers) > 2 && count_common(peers, all) == raft_set_count(peers))
-            return true;
     }
     return false;
 }

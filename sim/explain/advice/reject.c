@@ -74,6 +74,22 @@ bool reduces_harm(const struct advice *advice, const struct fix *fix)
     return judgement->seeds || (gone && !after->unended_ns && !(fix->traits & TIMERS));
 }
 
+bool fails_late_in_fault(struct advice *advice, const struct fix *fix)
+{
+    struct fix late = {.variant = fix->late, .traits = fix->traits};
+    if (!late.variant.sets.count)
+        return false;
+    trials_run(&advice->trials, &late.variant, 1);
+    const struct fix_result result = judge_fix(&advice->trials, &advice->before, &late);
+    const struct score *early = fix->variant.scores, *after = late.variant.scores;
+    uint64_t allowed_ns = fix->waited_ns + max_u64(early->wait_ns, early->failover_ns);
+    bool stays_open =
+        after->harms & ~early->harms & HARMS_OF_OPEN_OUTAGE ||
+        (after->wait_ns > allowed_ns && falls_by_a_tenth(after->wait_ns, early->wait_ns));
+    advice->untried += !after->decided;
+    return result.other_faults || result.added != HARM_COUNT || stays_open;
+}
+
 bool deposes_leaders(struct advice *advice, const struct fix *fix)
 {
     struct deposals deposals = {0};

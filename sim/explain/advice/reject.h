@@ -22,6 +22,10 @@ bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix);
  * the run's problem occurs only on the original seed, the fix must end that problem completely and
  * restore service. The fix must then also not be a timer change, which could succeed by luck. */
 bool reduces_harm(const struct advice *advice, const struct fix *fix);
+/* Repeats this seed with a reaction's late steps. Returns true if they add a harm, leave an outage
+ * open, or give no comparable run. An outage that ends with its fault counts as open if it outlasts
+ * the late steps by more than a failover, and by more than the whole wait with the early ones. */
+bool fails_late_in_fault(struct advice *advice, const struct fix *fix);
 /* Returns true if the fix shortens a timeout so that more running leaders are, or may be,
  * deposed. */
 bool deposes_leaders(struct advice *advice, const struct fix *fix);

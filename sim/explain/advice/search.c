@@ -678,7 +678,7 @@ static void confirm_fixes(struct search *search)
             advice->untried++;
             continue;
         }
-        fix->works = test_whether_fix_works(search, fix);
+        fix->works = !fails_late_in_fault(advice, fix) && test_whether_fix_works(search, fix);
         if (!fix->works || fix->judgement.added != HARM_COUNT || deposes_leaders(advice, fix))
             continue;
         trials->check_undecided = false;

@@ -7,7 +7,6 @@
 #include "sim/cluster/sets.h"
 #include "sim/explain/advice/fix.h"
 #include "sim/explain/cause.h"
-#include "sim/observe/measure/outage.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
 #include "sim/show/ending.h"
@@ -143,10 +142,13 @@ static bool looks_like_retirement(const struct fixes *fixes, const struct deed *
              (scenario->zone_count > 1 && raft_set_count(&zones) == scenario->zone_count)));
 }
 
-/* Returns true for a crash that the scenario marks as neither planned nor unplanned. */
+/* Returns true if the fault kills a node and keeps it down, with or without its disk, and the
+ * scenario marks it as neither planned nor unplanned. */
 static bool may_be_accident(const struct fixes *fixes, const struct deed *fault)
 {
-    return !timeline_entry_of(fixes, fault)->planned_given && action_crashes(fault->action);
+    return !timeline_entry_of(fixes, fault)->planned_given &&
+           action_does(fault->action, EFFECT(KILLS)) &&
+           action_does(fault->action, EFFECT(KEEPS_DOWN));
 }
 
 /* Returns true if an operator did this on purpose, and false for an accident. The timeline entry's
@@ -795,15 +797,6 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
                     strs_and(machines));
 }
 
-/* Returns true if the cluster or a client had an outage between the fault's start and `at_ns`. */
-static bool has_outage_begun(const struct fixes *fixes, const struct deed *fault, uint64_t at_ns)
-{
-    for (struct outage one = {0}; outage_next(fixes->run->measures, OUTAGES_OF_ALL, &one);)
-        if (!one.cold_start && one.from_ns <= at_ns && one.to_ns > fault->began_ns)
-            return true;
-    return false;
-}
-
 /* Makes the fix hand the partitions that prefer broker `id` to their other replicas at `at_ns`, by
  * putting it last and electing the preferred leaders. Leaves the fix empty if there are too many
  * partitions for a command that a user could read. */
@@ -852,14 +845,32 @@ static uint32_t leader_at(const struct fixes *fixes, uint64_t at_ns)
                                                                               : outages[at].lost;
 }
 
-/* Adds a fix in which an operator reacts to a fault at `at_ns`. */
-static struct fix *add_reaction(struct fixes *fixes, const struct fix_kind *kind,
-                                const struct deed *fault, uint64_t at_ns)
+/* Makes the fix move leadership away from the fault's faulty_node at `at_ns`. Leaves the fix empty
+ * if the system cannot do that, or if the node is a Raft follower then. */
+static void move_leadership_away(const struct fixes *fixes, struct fix *fix,
+                                 const struct deed *fault, uint64_t at_ns)
 {
-    struct fix *fix = fix_add(fixes, kind);
-    fix->ends_now = (fixes->goal->harm != HARM_COUNT || fixes->goal->gauge == GAUGE_LIMIT) &&
-                    has_outage_begun(fixes, fault, at_ns);
-    return fix;
+    const struct scenario *scenario = fixes->scenario;
+    const struct item *entry = timeline_entry_of(fixes, fault);
+    uint32_t id = faulty_node(fault);
+    if (scenario->elector == &elector_kraft) {
+        pin_fault_to_nodes_hit(fixes, fix, fault);
+        demote_broker(fixes, fix, id, at_ns);
+    } else if (!scenario->elector && can_transfer_leadership(fixes) &&
+               leader_at(fixes, at_ns) == id) {
+        struct raft_set others = scenario->members.voters;
+        raft_set_remove(&others, id);
+        bool hits_any_leader = has_role_as_target(entry) &&
+                               entry->subject->items[0].kind == TARGET_LEADER &&
+                               leader_at(fixes, fault->began_ns) == id;
+        if (!hits_any_leader)
+            pin_fault_to_nodes_hit(fixes, fix, fault);
+        append_timeline_entry(
+            fixes, fix, at_ns,
+            str("\"do\": \"transfer\", \"to\": %s",
+                hits_any_leader ? "\"follower\"" : node_list_json(scenario, &others)));
+        set_operator_command(fix, real_system_commands(fixes).hand_over);
+    }
 }
 
 /* Returns the JSON target that means the fault's faulty_node on every seed. Pinning the fault to
@@ -880,51 +891,48 @@ static const char *faulty_node_target(const struct fixes *fixes, const struct de
     return quoted;
 }
 
-/* Proposes three ways to take a faulty node out of service, gentlest first. A node that is slow or
- * hangs may keep sending heartbeats, and so remain a leader. */
-static void propose_relieving_faulty_node(struct fixes *fixes, const struct deed *fault,
-                                          uint64_t alert_ns)
+/* The ways to take a faulty node out of service, gentlest first. A node that is slow or hangs may
+ * keep sending heartbeats, and so remain a leader. */
+enum reaction { MOVE_LEADERSHIP, SEND_SIGTERM, SEND_SIGKILL, REACTION_COUNT };
+
+static void add_steps_of_reaction(const struct fixes *fixes, struct fix *fix,
+                                  const struct deed *fault, enum reaction reaction, uint64_t at_ns)
+{
+    if (reaction == MOVE_LEADERSHIP)
+        move_leadership_away(fixes, fix, fault, at_ns);
+    else
+        append_timeline_entry(fixes, fix, at_ns,
+                              str("\"do\": \"%s\", \"node\": %s",
+                                  reaction == SEND_SIGKILL ? "crash" : "stop",
+                                  faulty_node_target(fixes, fault)));
+}
+
+/* Proposes to react `alert_ns` after the fault began. An operator is rarely that quick, so the fix
+ * also gets the same steps after three quarters of the fault (see fails_late_in_fault). */
+static void propose_reaction(struct fixes *fixes, const struct deed *fault, enum reaction reaction,
+                             uint64_t alert_ns)
 {
     static const struct fix_kind demoted = {EFFORT_RESCUE, MOVES_LEADER, .does = ""};
     static const struct fix_kind stopped = {
         EFFORT_RESCUE, MOVES_LEADER | LOSES_SERVER, "",
         .price = "the cluster survives fewer failures until the node is back"};
-    const struct scenario *scenario = fixes->scenario;
-    uint32_t id = faulty_node(fault);
+    struct fix *fix = fix_add(fixes, reaction == MOVE_LEADERSHIP ? &demoted : &stopped), late = {0};
+    const char *name = fixes->scenario->nodes[faulty_node(fault)].name;
+    const char *when = str("tried %s after its fault began", str_duration(alert_ns));
     uint64_t at_ns = fault->began_ns + alert_ns;
-    const char *name = scenario->nodes[id].name;
-    const char *when = str("%s after its fault began", str_duration(alert_ns));
-    if (scenario->elector == &elector_kraft ||
-        (!scenario->elector && can_transfer_leadership(fixes) && leader_at(fixes, at_ns) == id)) {
-        struct fix *fix = add_reaction(fixes, &demoted, fault, at_ns);
-        struct raft_set others = scenario->members.voters;
-        raft_set_remove(&others, id);
-        fix->does = str("Move leadership away from the faulty node, %s (tried %s)", name, when);
-        set_operator_command(fix, real_system_commands(fixes).hand_over);
-        const struct item *entry = timeline_entry_of(fixes, fault);
-        bool hits_any_leader = !scenario->elector && has_role_as_target(entry) &&
-                               entry->subject->items[0].kind == TARGET_LEADER &&
-                               leader_at(fixes, fault->began_ns) == id;
-        if (!hits_any_leader)
-            pin_fault_to_nodes_hit(fixes, fix, fault);
-        if (scenario->elector)
-            demote_broker(fixes, fix, id, at_ns);
-        else
-            append_timeline_entry(
-                fixes, fix, at_ns,
-                str("\"do\": \"transfer\", \"to\": %s",
-                    hits_any_leader ? "\"follower\"" : node_list_json(scenario, &others)));
-    }
-    for (int kills = 0; kills < 2; kills++) {
-        struct fix *fix = add_reaction(fixes, &stopped, fault, at_ns);
-        append_timeline_entry(fixes, fix, at_ns,
-                              str("\"do\": \"%s\", \"node\": %s", kills ? "crash" : "stop",
-                                  faulty_node_target(fixes, fault)));
-        fix->does =
-            str("Stop the faulty node, %s, with %s (tried %s): the rest of the cluster then "
-                "carries on",
-                name, kills ? "SIGKILL" : "SIGTERM", when);
-    }
+    uint64_t end_ns = min_u64(fault_end_ns(fault), fixes->run->duration_ns);
+    uint64_t late_ns = max_u64(at_ns, (fault->began_ns + 3 * end_ns) / 4);
+    add_steps_of_reaction(fixes, fix, fault, reaction, at_ns);
+    add_steps_of_reaction(fixes, &late, fault, reaction, late_ns);
+    fix->late = late.variant;
+    fix->waited_ns = longest_outage_ns(fixes, fault->began_ns, late_ns);
+    fix->ends_now = (fixes->goal->harm != HARM_COUNT || fixes->goal->gauge == GAUGE_LIMIT) &&
+                    longest_outage_ns(fixes, fault->began_ns, at_ns);
+    fix->does = reaction == MOVE_LEADERSHIP
+                    ? str("Move leadership away from the faulty node, %s (%s)", name, when)
+                    : str("Stop the faulty node, %s, with %s (%s): the rest of the cluster then "
+                          "carries on",
+                          name, reaction == SEND_SIGKILL ? "SIGKILL" : "SIGTERM", when);
 }
 
 static void propose_relieving_faulty_nodes(struct fixes *fixes)
@@ -938,7 +946,8 @@ static void propose_relieving_faulty_nodes(struct fixes *fixes)
             action_does(fault->action, EFFECTS_ENDING_PROCESS) ||
             fault_end_ns(fault) - fault->began_ns < 2 * alert_ns)
             continue;
-        propose_relieving_faulty_node(fixes, fault, alert_ns);
+        for (enum reaction reaction = 0; reaction < REACTION_COUNT; reaction++)
+            propose_reaction(fixes, fault, reaction, alert_ns);
         tried++;
     }
 }
