@@ -163,7 +163,8 @@ static const struct row searches[] = {
 #define UNREACHABLE(elr, length) \
     SECONDS(80) KAFKA(6, REPLICAS(3, 2)) PRODUCER("") \
     ", 'network': {'transport': 'tcp'}, 'elector': {'replica_lag': '15s', 'elr': " #elr "}" \
-    TIMELINE(DO("4s", "block-dial", "'to': 'n1'" length) AND DO("4s", "reset-connection", "'to': 'n1'"))
+    TIMELINE(DO("4s", "block-dial", "'to': 'n1'" length) \
+    AND DO("4s", "reset-connection", "'to': 'n1'"))
 #define STOP_N1 "timeline[2]={'at': '14s', 'do': 'stop', 'node': 'n1'}"
 #define MOVE_FROM_N1 "timeline[2]={'at': '14s', 'do': 'reassign'"
 #define INVENTED ", 'invented_delays': true"

@@ -123,7 +123,7 @@ struct fix {
     uint64_t undone, second_undone;
     struct trial_variant variant;
     /* Only for a reaction to a fault: the same steps late in that fault, and the longest_outage_ns
-     * until then. */
+     * until then, or 0 if no outage is in progress then. */
     struct trial_variant late;
     uint64_t waited_ns;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */

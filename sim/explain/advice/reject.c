@@ -83,11 +83,11 @@ bool fails_late_in_fault(struct advice *advice, const struct fix *fix)
     const struct fix_result result = judge_fix(&advice->trials, &advice->before, &late);
     const struct score *early = fix->variant.scores, *after = late.variant.scores;
     uint64_t allowed_ns = fix->waited_ns + max_u64(early->wait_ns, early->failover_ns);
-    bool stays_open =
-        after->harms & ~early->harms & HARMS_OF_OPEN_OUTAGE ||
-        (after->wait_ns > allowed_ns && falls_by_a_tenth(after->wait_ns, early->wait_ns));
+    bool ends_nothing = fix->waited_ns && after->wait_ns > allowed_ns &&
+                        !falls_by_a_tenth(advice->before.scores->wait_ns, after->wait_ns);
     advice->untried += !after->decided;
-    return result.other_faults || result.added != HARM_COUNT || stays_open;
+    return result.other_faults || result.added != HARM_COUNT || ends_nothing ||
+           after->harms & ~early->harms & HARMS_OF_OPEN_OUTAGE;
 }
 
 bool deposes_leaders(struct advice *advice, const struct fix *fix)

@@ -23,8 +23,8 @@ bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix);
  * restore service. The fix must then also not be a timer change, which could succeed by luck. */
 bool reduces_harm(const struct advice *advice, const struct fix *fix);
 /* Repeats this seed with a reaction's late steps. Returns true if they add a harm, leave an outage
- * open, or give no comparable run. An outage that ends with its fault counts as open if it outlasts
- * the late steps by more than a failover, and by more than the whole wait with the early ones. */
+ * open, or give no comparable run. An outage that ends with its fault counts as open if the late
+ * steps do not shorten the longest wait, although they had time to. */
 bool fails_late_in_fault(struct advice *advice, const struct fix *fix);
 /* Returns true if the fix shortens a timeout so that more running leaders are, or may be,
  * deposed. */

@@ -925,7 +925,8 @@ static void propose_reaction(struct fixes *fixes, const struct deed *fault, enum
     add_steps_of_reaction(fixes, fix, fault, reaction, at_ns);
     add_steps_of_reaction(fixes, &late, fault, reaction, late_ns);
     fix->late = late.variant;
-    fix->waited_ns = longest_outage_ns(fixes, fault->began_ns, late_ns);
+    if (longest_outage_ns(fixes, late_ns, late_ns))
+        fix->waited_ns = longest_outage_ns(fixes, fault->began_ns, late_ns);
     fix->ends_now = (fixes->goal->harm != HARM_COUNT || fixes->goal->gauge == GAUGE_LIMIT) &&
                     longest_outage_ns(fixes, fault->began_ns, at_ns);
     fix->does = reaction == MOVE_LEADERSHIP
