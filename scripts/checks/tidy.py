@@ -364,7 +364,8 @@ def proofs(found):
 
 
 def main():
-    graph, headers, texts, readers, found = {}, {}, {}, {}, []
+    graph, headers, texts, found = {}, {}, {}, []
+    readers: dict[tuple[str, str], int] = {}
     files = [file for folder in ("raft", "sim", "tests") for kind in ("c", "h", "def")
              for file in sorted(pathlib.Path(folder).rglob(f"*.{kind}"))]
     for file in files:

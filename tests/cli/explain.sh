@@ -267,7 +267,7 @@ tells "the write that held the leader is named" "a disk write on n1 took 3 s (no
 sed -i 's/"disk": .*/"disk": {"blocks": "node", "fsync": {"mixture": [[0.97, "8ms"], [0.03, {"uniform": ["300ms", "2s"]}]]}},/
     s/, *$/&/; s/"timeline".*/"seed": 1, "timeline": []}/; /disk-slow/d; s/60s/300s/' "$folder/slow.json"
 explain "$folder/slow.json"
-tells "also where no action slowed it" "a slow disk write blocked the leader, for up to" \
+tells "also where no action slowed it" "a disk write on n1 took 1.35 s (normally 8 ms) and blocked the node" \
     " Give the Raft log a dedicated, faster disk"
 cluster hung etcd-3.5 5 '{"at": "10s", "do": "disk-stall", "node": ["n1", "n2", "n3"], "for": "8s"}'
 sed -i 's/"blocks": "node", //' "$folder/hung.json" # etcd's loop waits for the disk

@@ -26,7 +26,7 @@ static const struct {
 
 static struct run_failure library_failure(const char *message)
 {
-    struct judge judge = {.broken = true, .rule = LIBRARY_FAILED};
+    struct judge judge = {.broken = true, .rule = LIBRARY_FAILED, .what_from = strlen("n1 ")};
     snprintf(judge.detail, sizeof judge.detail, "n1 %s", message);
     return failure_of_rule(&judge);
 }
