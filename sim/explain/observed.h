@@ -6,10 +6,17 @@
 
 /* Only faults with an "at" time count. */
 struct observed {
-    uint32_t fired, skipped; /* faults that began, and faults that found no target */
-    uint32_t on_leader;      /* how many of the fired faults were aimed at the Raft leader */
-    uint32_t fewest_voters;  /* the lowest number of voters at any time */
+    uint32_t fired, skipped;  /* faults that began, and faults that found no target */
+    uint32_t on_leader;       /* how many of the fired faults were aimed at the Raft leader */
+    uint32_t fewest_voters;   /* the lowest number of voters at any time */
+    uint64_t skipped_entries; /* the entry_bit of each entry that found no target, timed or not */
 };
+
+/* Returns a timeline entry's bit in a set. All entries from the 64th on share one. */
+static inline uint64_t entry_bit(uint64_t index)
+{
+    return UINT64_C(1) << min_u64(index, 63);
+}
 
 /* Fills in the struct observed at `context` while the run is in progress. */
 void observed_open(void *context, const struct cluster_state *cluster);

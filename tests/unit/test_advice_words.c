@@ -1,4 +1,7 @@
-/* Tests which sentences present the cause and the advice, from invented results of the search. */
+/* Tests the sentences of the cause and the advice, and the table of reruns, on invented results. */
+#include <stdlib.h>
+#include <string.h>
+
 #include "tests/unit/advised.h"
 #include "tests/unit/unit.h"
 
@@ -23,7 +26,7 @@
     .trials = {.goal = {HARM_##harm, GAUGE_##gauge}, .count = 9, .moved_ns = S}
 #define OUTAGE                                                                                     \
     GOAL(long_outage, LEADERLESS), .before = OUTAGE_OF(20, .client_wait_ns = 30 * S, .changes = 2)
-#define LOSS GOAL(data_lost, COUNT), .before = RUNS(.amount = 184)
+#define LOSS GOAL(data_lost, COUNT), .before = RUNS(.amount = 184, .lost = 184, .destroyed = 184)
 #define UNSAFE                                                                                     \
     GOAL(safety, COUNT),                                                                           \
         .before = RUNS(.amount = 1, .harms = HARM_BIT(safety), .client_wait_ns = 30 * S)
@@ -55,15 +58,14 @@ static const struct {
     const char *says;
 } causes[] = {
     {{OUTAGE, CAUSES("x")}, "Cause: x. ... !client ... !Even without"},
-    {{OUTAGE, CAUSES("x", "y")}, "Cause: a combination of x and y ... either one"},
-    {{OUTAGE, CAUSES("x", "y", "z")}, "x, y and z ... any one of them"},
+    {{OUTAGE, CAUSES("x", "y")}, "Cause: a combination of x and y."},
     {{OUTAGE, CAUSES("x"), .partly_known = true}, "Likely cause"},
     {{OUTAGE, .partly_known = true}, "too long"},
     {{OUTAGE, .needs_faults = true}, "Cause: the faults. ... !combination"},
     {{OUTAGE, .needs_faults = true, .needs_several = true}, "several faults. None of them"},
     {{OUTAGE, .needs_faults = true, .sufficient = ONE("x")}, "Cause: x. That fault alone"},
     {{OUTAGE, .needs_faults = true, CAUSES("the faults", "y"), .sufficient = ONE("x")},
-     "Cause: y, together with x. ... !the faults ... !Avoiding"},
+     "Cause: y, together with x. ... !the faults ... !combination"},
     {{OUTAGE, CAUSES("x"), .sufficient = {(const char *[]){"y", "z"}, 2}},
      "Cause: x, together with y. Without the latter, z would have had a similar effect."},
     {{OUTAGE, CAUSES("x"), .needs_several = true}, "x, together with several other faults."},
@@ -87,41 +89,81 @@ static const struct {
     {"one fix",
      BRIEF,
      {OUTAGE},
-     "Survive it next time: [1] Do A. Time without a leader: 20 s to 2 s. Clients' longest wait: "
-     "30 s to 4 s. Better in 8 of 8 other runs. [command]"
-     " ... !longer ... !Cost ... !still ... !only ... !at least ... !No setting ... !no change ... "
-     "!End "
-     "it now ... !objectives ... !not tried",
+     "Survive it next time: [1] Do A. [command] RERUNS|time without a leader|other seeds|longest "
+     "wait;"
+     "as written|20 s|21 s|30 s;with fix 1|2 s|3 s|4 s; ... !Cost ... !still ... !only ... !no "
+     "change ... !End it now ... !objectives ... !not tried ... !seeds have",
      {FIX(a, SETTING, HELPS)}},
     {"in full",
      FULL,
      {OUTAGE},
-     "Do A. It works. In this run, the time without a leader goes from 20 s to 2 s. ... confirmed "
-     "on 8 other seeds ... 21 s to 3 s"
-     " ... Clients' ... Cost: money. ... !tune ... !did not help ... !remains ... !update ... "
-     "!trade-off",
+     "[1] Do A. It works. Cost: money. [command] ... with fix 1|2 s|3 s|4 s; ... !tune ... !did "
+     "not help ... !remains ... !update ... !trade-off",
      {FIX(a, SETTING, HELPS)}},
     {"headings come in their order",
      BRIEF,
      {OUTAGE},
      "End it now: [1] Do B ... Remove the cause: [2] Do A ... [command] ... !. [command] "
-     "[group] ... !No setting",
+     "[group]",
      {FIX(a, DISKS, HELPS, .traits = REMOVES_FAULTS), FIX(b, RESCUE, HELPS, .ends_now = true)}},
     {"the heading of the best fix is first",
      BRIEF,
      {OUTAGE},
      "Survive it next time: [1] Do A ... End it now: [2] Do B",
      {FIX(a, SETTING, HELPS), FIX(b, RESCUE, HELPS, .ends_now = true)}},
-    {"a small change of the wait is left out",
+    {"a column that is all zero or repeats the subject is left out",
      BRIEF,
      {LOSS},
-     "Lost acknowledged writes: 184 to 0. Better ... !wait",
-     {FIX(a, SETTING, .helps = true, CURES, .variant = RUNS(.client_wait_ns = S))}},
+     "RERUNS|lost acknowledged writes;as written|184;with fix 1|0;",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, .seeds = 8, .median_before = 184),
+          .variant = RUNS(.amount = 0))}},
+    {"requests that fail only with the fix are counted",
+     BRIEF,
+     {OUTAGE},
+     "requests;as written|20 s|21 s|30 s|0;with fix 1|2 s|3 s|0 ms|3;",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .failed = 3))}},
     {"a gain that only other runs show",
      BRIEF,
      {OUTAGE},
-     "in a typical other run: 21 s to 3 s ... !20 s",
+     "with fix 1|20 s|3 s|30 s;",
      {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(20, .client_wait_ns = 30 * S))}},
+    {"a row that was not confirmed has a dash",
+     BRIEF,
+     {OUTAGE},
+     "with fix 1|2 s|3 s|4 s;with trade-off|2 s|-|4 s;",
+     {FIX(a, SETTING, HELPS), FIX(b, SETTING, CURES, SHORTER, .undoes_cause = true)}},
+    {"a fault that matters has a row",
+     BRIEF,
+     {OUTAGE,
+      .removals =
+          (struct cause_removal[]){{.variant = {.without = 2, SCORES(.client_wait_ns = S)}}},
+      .removal_count = 1},
+     "without crash|0 ms|-|1 s;with fix 1|",
+     {FIX(a, SETTING, HELPS)}},
+    {"which a fix that only removes it shares",
+     BRIEF,
+     {OUTAGE,
+      .removals =
+          (struct cause_removal[]){{.variant = {.without = 2, SCORES(.client_wait_ns = S)}}},
+      .removal_count = 1},
+     "without crash (fix 1)|0 ms|3 s| ... !without crash| ... !with fix",
+     {FIX(a, DISKS, HELPS_BY("timeline[1]=null"))}},
+    {"a rerun that goes on where `run` stops says so",
+     BRIEF,
+     {OUTAGE},
+     "With fix 1, a fault finds no target",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = RUNS(.lacks_target = true))}},
+    {"so do rows with an added client",
+     BRIEF,
+     {OUTAGE, .subject = ADVISED_CLIENT_ADDED},
+     "with a client|20 s ... All rows have a client that raftsim added ... !as written",
+     {FIX(a, SETTING, HELPS)}},
+    {"and other seeds with one",
+     BRIEF,
+     {GOAL(long_outage, LEADERLESS),
+      .before = {.tried = 2, .scores = (struct score[]){{.decided = true}, {.clients = 1}}}},
+     "The other seeds have a client that raftsim added",
+     {FIX(a, SETTING, HELPS)}},
     {"a wait that doubles in a routine",
      BRIEF,
      {OUTAGE},
@@ -145,15 +187,15 @@ static const struct {
      {OUTAGE},
      "[1] Do A ... [command] [2] Do B ... [command]",
      {FIX(a, SETTING, HELPS), FIX(b, SETTING, HELPS)}},
-    {"only removals help",
+    {"nothing is said of settings if only a removal helps",
      BRIEF,
      {OUTAGE},
-     "No setting",
+     "[1] Do A ... !setting ... !no change",
      {FIX(a, DISKS, HELPS, .traits = REMOVES_FAULTS)}},
     {"the command is for a fix that does not raise the wait",
      BRIEF,
      {OUTAGE},
-     "[1] Do A ... Clients wait longer: 40 s instead of 30 s ... [2] Do B ... [command]",
+     "[1] Do A. [2] Do B. [command] ... with fix 1|2 s|3 s|40 s;",
      {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .client_wait_ns = 40 * S)),
       FIX(b, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .client_wait_ns = 30 * S))}},
     {"a setting that risks data shows its cost",
@@ -162,14 +204,14 @@ static const struct {
      "Cost: money.",
      {FIX(a, SETTING, HELPS, .traits = RISKS_DATA)}},
     {"a shorter timeout is not both advised and not advised",
-     BRIEF,
+     FULL,
      {OUTAGE, .why_not_shorter = "x"},
      "[1] Do A ... the other server timeouts ... !Shorter server",
      {FIX(a, SHORTER, HELPS)}},
     {"a trade-off is not repeated in a pair",
      BRIEF,
      {LOSS},
-     "[trade-off] ... Do A ... !does not advise",
+     "[trade-off] Do A ... !Do both",
      {FIX(a, SETTING, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER, .undoes_cause = true),
       FIX(b, SETTING, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER, .second = &a,
           .both_instructions = "Do both")}},
@@ -203,8 +245,7 @@ static const struct {
     {"what remains",
      BRIEF,
      {OUTAGE, .objective_seeds = 7},
-     "remains in most runs: the cluster had term churn ... still misses p99 ... breaks c ... "
-     "![checked]",
+     "still misses p99 ... breaks the check c ... !remains ... ![checked]",
      {FIX(a, SETTING, .helps = true, RATED(GONE, term_churn, COUNT, ON(8, 8)), SHORTER,
           .still_misses = ONE("p99"), .breaks = ONE("c"))}},
     {"what remains, in full",
@@ -214,79 +255,55 @@ static const struct {
      "... checked on 7 seeds",
      {FIX(a, SETTING, .helps = true, RATED(GONE, term_churn, COUNT, ON(8, 8)), SHORTER,
           .still_misses = ONE("p99"), .breaks = ONE("c"))}},
-    {"not on every seed",
-     FULL,
-     {OUTAGE},
-     "helps on 19 of 20 other seeds",
-     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(20, 19)), SHORTER)}},
     {"one other seed",
      FULL,
      {OUTAGE},
-     "1 of 1 other seed ... rests on only 2 runs",
+     "rests on only 2 runs",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(1, 1)), SHORTER)}},
     {"no other seed",
-     FULL,
-     {OUTAGE},
-     "did not occur with 2 other seeds",
-     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(0, 0)), SHORTER)}},
-    {"no other seed, in brief",
      BRIEF,
      {OUTAGE},
-     "rests on only 1 run ... !Better",
+     "rests on only 1 run ... !other seeds",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(0, 0)), SHORTER)}},
     {"this run does not count",
      FULL,
      {OUTAGE},
-     "misses the leader ... on 8 other seeds ... !Clients",
+     "with fix 1|2 s|3 s|4 s;With fix 1, a fault misses the leader",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(8, 8), .other_roles = true),
           SHORTER)}},
-    {"so the figure is a median",
-     BRIEF,
-     {OUTAGE},
-     "typical other run: 21 s to 3 s ... !20 s",
-     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(8, 8), .other_roles = true),
-          SHORTER)}},
-    {"other terms, and a check that now fails",
+    {"a check that now fails",
      FULL,
      {OUTAGE},
-     "with 3 terms instead of 0 ... update the scenario's checks",
-     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .terms = 3, .missed = true))}},
-    {"a count",
-     FULL,
-     {LOSS},
-     "lost acknowledged writes goes from 184 to 0. ... !wait",
-     {FIX(a, SETTING, .helps = true, CURES, .variant = RUNS(.amount = 0))}},
+     "update the scenario's checks",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .missed = true))}},
     {"an endless outage has a lower bound",
      FULL,
      {ENDLESS},
-     "from at least 20 s to 2 s",
+     "as written|at least 20 s| ... with fix 1|2 s|",
      {FIX(a, SETTING, HELPS)}},
     {"an outage that ended has an exact length, although it was too long",
      FULL,
      {GOAL(long_outage, LEADERLESS), .before = OUTAGE_OF(20, .harms = HARM_BIT(long_outage))},
-     "from 20 s to 2 s ... !at least",
+     "as written|20 s| ... !at least",
      {FIX(a, SETTING, HELPS)}},
     {"an endless wait has a lower bound",
      FULL,
      {GOAL(data_lost, COUNT),
       .before = RUNS(.amount = 1, .client_wait_ns = 30 * S, .harms = HARM_BIT(clients_unserved))},
-     "wait: at least 30 s to 4 s",
+     "|at least 30 s;with fix 1| ... |4 s;",
      {FIX(a, SETTING, HELPS)}},
     {"an earlier outage hides the gain",
      FULL,
      {ENDLESS},
-     "no longer ends in an outage ... confirmed on 8 other seeds. ... !median",
+     "as written|at least 20 s| ... with fix 1|20 s|",
      {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(20, .terms = 0))}},
-    {"a violation",
+    {"a run that a violation stopped has lower bounds",
      FULL,
      {UNSAFE},
-     "no longer violates ... 2 more runs ... in all of them ... wait is then 4 s ... !30 s",
-     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(2, 2)), SHORTER)}},
-    {"in some runs",
-     FULL,
-     {UNSAFE},
-     "in 1 of them",
-     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(1, 1)), SHORTER)}},
+     "broken rules|longest wait|failed requests;as written|1|at least 30 s|at least 0;with fix "
+     "1|0|4 s|2;",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, .seeds = 2, .median_before = 1),
+          .variant = RUNS(.client_wait_ns = 4 * S, .failed = 2))}},
     {"a step lowers the risk in most runs",
      FULL,
      {UNSAFE},
@@ -306,19 +323,34 @@ static const struct {
     {"nothing helps",
      FULL,
      {OUTAGE},
-     "No setting ... the time without a leader ... These changes did not help: do A; do B. ... "
+     "no change to advise ... These changes did not help: do A; do B. ... !RERUNS ... "
      "!trade-off ... !no configurable",
      {FIX(a, SETTING, USELESS), FIX(b, SETTING, USELESS)}},
+    {"that is not said if changes were skipped",
+     BRIEF,
+     {OUTAGE, .untried = 1},
+     "skipped 1 change ... !no change",
+     {FIX(a, SETTING, USELESS)}},
+    {"nor if faults were",
+     BRIEF,
+     {OUTAGE, .partly_known = true},
+     "!no change",
+     {FIX(a, SETTING, USELESS)}},
+    {"nor of an ordinary failover",
+     BRIEF,
+     {ORDINARY(1), .untried = 1},
+     "no harm ... !no change",
+     {FIX(a, SETTING, USELESS)}},
     {"lost writes that are intact are counted apart",
      BRIEF,
      {.trials.goal = {HARM_data_lost, GAUGE_COUNT},
       .before = RUNS(.amount = 60, .lost = 60, .destroyed = 20)},
-     "60 (40 only on nodes that stay down)",
+     "as written|60 (40 offline)|",
      {FIX(a, SETTING, .helps = true, CURES, .variant = RUNS(.amount = 0))}},
     {"only -v lists what was tried",
      BRIEF,
      {OUTAGE},
-     "No setting ... !did not help",
+     "no change ... !did not help",
      {FIX(a, SETTING, USELESS)}},
     {"a repair within seconds is no trade-off",
      BRIEF,
@@ -328,19 +360,25 @@ static const struct {
     {"a setting that only shortens the wait",
      BRIEF,
      {OUTAGE},
-     "[wait] Do A. Clients' longest wait: 30 s to 4 s. But it does not reliably improve the time "
-     "without a leader. ... !No setting ... !did not help",
-     {FIX(a, SETTING, USELESS, .is_setting = true)}},
+     "with x = 1|2 s|4 s; ... !Do A",
+     {FIX(a, SETTING, USELESS, .is_setting = true, .own = "x = 1")}},
+    {"but not if it does so only on this seed",
+     BRIEF,
+     {OUTAGE},
+     "!RERUNS",
+     {FIX(a, SETTING, RATED(SAME, COUNT, COUNT), .is_setting = true,
+          .variant = {.tried = 2,
+                      .scores = (struct score[]){{.decided = true}, {.client_wait_ns = 30 * S}}})}},
     {"but not if the fault then misses the leader",
      BRIEF,
      {OUTAGE},
-     "No setting ... ![wait]",
+     "no change ... !RERUNS",
      {FIX(a, SETTING, RATED(SAME, COUNT, COUNT, .other_roles = true), SHORTER,
           .is_setting = true)}},
     {"but not one that is paired with removing the fault",
      BRIEF,
      {OUTAGE},
-     "No setting ... ![wait]",
+     "no change ... !RERUNS",
      {FIX(a, SETTING, USELESS, .is_setting = true, .traits = REMOVES_FAULTS, .second = &b)}},
     {"a change with which this run meets its limit did help",
      FULL,
@@ -372,7 +410,7 @@ static const struct {
     {"worse across seeds",
      BRIEF,
      {OUTAGE},
-     "does not advise ... Do A ... worse: slower. ... !did not help",
+     "[trade-off] Do A ... worse: slower. ... !did not help",
      {FIX(a, SETTING, USELESS, .loss = "slower")}},
     {"a fatal zone",
      BRIEF,
@@ -407,7 +445,7 @@ static const struct {
     {"an easier way to save data is always shown",
      BRIEF,
      {LOSS},
-     "only if data matters more ... Do B",
+     "[trade-off] Do B",
      {FIX(a, SHAPE, HELPS),
       FIX(b, SETTING, RATED(GONE, COUNT, clients_unserved, ON(8, 8)), SHORTER)}},
     {"a longer timeout only prevents elections",
@@ -458,7 +496,7 @@ static const struct {
     {"a veto, in brief",
      BRIEF,
      {OUTAGE, .why_not_shorter = "Spikes."},
-     "not advised. Use -v",
+     "!not advised",
      {FIX(a, SETTING, HELPS)}},
     {"a veto, in full",
      FULL,
@@ -490,6 +528,19 @@ TEST(json_keeps_the_cause_of_an_ordinary_failover)
 }
 END_TEST
 
+/* Returns the table on one line, with "|" for each gap between its cells and ";" after each row. */
+static const char *with_bars(const char *table)
+{
+    const char *line = "";
+    for (const char *at = table + strspn(table, " \n"); *at;) {
+        size_t gap = strspn(at, " \n");
+        bool ends_row = memchr(at, '\n', gap);
+        line = str("%s%c", line, ends_row ? ';' : gap > 1 ? '|' : *at);
+        at += max_u64(gap, 1);
+    }
+    return line;
+}
+
 TEST_EACH(the_advice_gives_each_fix_its_figures_and_drawbacks, 0, countof(rows))
 {
     struct advised *it = advised_run(FAILOVER);
@@ -500,9 +551,18 @@ TEST_EACH(the_advice_gives_each_fix_its_figures_and_drawbacks, 0, countof(rows))
         struct fix *fix = fix_add(&advice.fixes, rows[_i].fixes[i].kind);
         *fix = rows[_i].fixes[i];
         fix->does = fix->kind->does;
+        fix->works |= fix->helps;
         fix->own = fix->own ? fix->own : "";
     }
-    assert_says(rows[_i].claim, advised_text(advice_lines(&it->explain, &advice)), rows[_i].says);
+    struct listed_fixes listed = {0};
+    struct doc doc = {.columns = 80};
+    it->explain.page.doc = &doc;
+    const char *prose = advised_text(advice_lines(&it->explain, &advice, &listed));
+    print_reruns(&it->explain, &advice, &listed);
+    char *table = doc_take(&doc);
+    assert_says(rows[_i].claim, JOIN(" ", prose, with_bars(table)), rows[_i].says);
+    free(table);
+    doc_close(&doc);
     advised_free(it);
 }
 END_TEST

@@ -58,7 +58,6 @@ struct advice {
      * other fault that does, when it is added to them. `needs_several`: no single one does. */
     struct strs sufficient;
     bool needs_several;
-    bool others_miss_together; /* no other fault misses the limit alone, but together they do */
     /* Set only if the necessary faults do reproduce the problem. `aggravating`: each other fault
      * without which the outage or the wait is much shorter. For a missed limit, `also_enough` takes
      * its place: each other fault that misses the limit on its own. */
@@ -93,8 +92,17 @@ const char *recovery_title(const struct explain *explain);
 const char *necessary_causes_text(const struct advice *advice);
 /* Returns the same for the text, where only -v names the cause of an ordinary failover. */
 const char *cause_paragraph(const struct explain *explain, const struct advice *advice);
-/* Returns the advice section. */
-struct lines advice_lines(const struct explain *explain, const struct advice *advice);
+/* The fixes that the advice section shows, in its order. Each gets a row in the table of reruns. */
+struct listed_fixes {
+    struct fixes numbered, trade_offs;
+    const struct fix *shorter_wait; /* a setting that only shortens the clients' wait, or NULL */
+};
+/* Returns the advice section, and fills in `listed`, which must be zeroed. */
+struct lines advice_lines(const struct explain *explain, const struct advice *advice,
+                          struct listed_fixes *listed);
+/* Adds the table of reruns to the explanation's document, unless nothing was rerun (reruns.c). */
+void print_reruns(const struct explain *explain, const struct advice *advice,
+                  const struct listed_fixes *listed);
 
 /* ---- internal to this folder ---- */
 

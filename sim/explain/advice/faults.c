@@ -156,10 +156,7 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
  * If others pass by themselves, a second fix removes those too, which only hindsight can do. */
 static struct fix *add_link_repair(struct fixes *fixes, enum part part)
 {
-    struct fix *all = add_removal(fixes, part, false);
-    all->traits |= HINDSIGHT;
-    all->hindsight = part == LINKS ? "Not having the network faults"
-                                   : "Not having the faults on the path from clients to servers";
+    add_removal(fixes, part, false)->traits |= HINDSIGHT;
     struct fix *lasting = add_removal(fixes, part, true);
     if (variant_equals(&lasting[-1].variant, &lasting->variant))
         lasting[-1].variant.sets = (struct strs){0};

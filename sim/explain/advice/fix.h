@@ -128,8 +128,7 @@ struct fix {
     uint64_t waited_ns;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
     const char *does, *condition;
-    const char *summary;   /* with `assumes_plan`: the instruction without its "If ..." */
-    const char *hindsight; /* with HINDSIGHT: the change as a noun, such as "Not having the cut" */
+    const char *summary;           /* with `assumes_plan`: the instruction without its "If ..." */
     const char *both_instructions; /* of a pair: `does` without the reasons */
     /* how to apply the fix in the real system's own terms: a setting or command, such as
      * "pre-vote = true"; empty if unknown */

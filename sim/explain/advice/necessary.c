@@ -273,8 +273,6 @@ static void find_faults_that_also_miss_limit(const struct explain *explain, stru
     for (; *others && advice->trials.spent < budget; others++)
         if (misses_limit_with_only(advice, *others))
             strs_add(&advice->also_enough, name_as_cause(explain, advice, *others, ""));
-    advice->others_miss_together =
-        !*others && advice->removal_count == 1 && !advice->also_enough.count;
 }
 
 /* Tests whether the harm disappears without any faults. */

@@ -255,10 +255,12 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
     advice->before.scores->reading = own.reading;
     /* A trial also goes on where the run stopped for lack of a target. The run's figures are then
      * not comparable, and a limit that only they miss gives nothing to fix. */
-    if (own.decided)
+    if (own.decided) {
         advice->before.scores->client_wait_ns = own.client_wait_ns;
-    else if (goal.gauge == GAUGE_LIMIT)
+        advice->before.scores->failed = own.failed;
+    } else if (goal.gauge == GAUGE_LIMIT) {
         advice->before.scores->decided = false;
+    }
 }
 
 /* ---- screening ---- */

@@ -761,8 +761,6 @@ static void propose_early_restarts(struct fixes *fixes, bool all)
             strs_add(&restarts,
                      shorten_downtime(fixes, fix, fault, round_up(at_ns - fault->began_ns, 2)));
     }
-    fix->hindsight =
-        JOIN(" and starting ", str("Restarting %s", strs_and(restarts)), strs_and(absent));
     fix->does = str_capital(JOIN(
         ", and ", IF(absent.count, "start %s together with the other servers", strs_and(absent)),
         IF(restarts.count, "restart %s before the next fault", strs_and(restarts))));
@@ -791,7 +789,6 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
         append_node_action_to_timeline(fixes, fix, at_ns, "remove-node", id);
         append_node_action_to_timeline(fixes, fix, at_ns + 2 * step_ns, "add-node", id);
     }
-    fix->hindsight = str("Replacing %s", strs_and(machines));
     fix->does = str("Replace %s before the next fault: remove the old member, then add the empty "
                     "machine as a new member",
                     strs_and(machines));

@@ -234,6 +234,7 @@ static cJSON *tree_of_preventions(const struct advice *advice)
 
 static void add_advice(const struct explain *explain, const struct advice *advice, cJSON *tree)
 {
+    struct listed_fixes listed = {0};
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < advice->fixes.count; i++)
         cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
@@ -242,7 +243,7 @@ static void add_advice(const struct explain *explain, const struct advice *advic
              KEY("also_enough", advice->also_enough), KEY("ordinary", advice->is_ordinary_failover),
              KEY("advice_about", advice->staging.sets), KEY("advice", list),
              KEY("sufficient", advice->sufficient), KEY("preventions", tree_of_preventions(advice)),
-             KEY("advice_words", lines_to_json(advice_lines(explain, advice))),
+             KEY("advice_words", lines_to_json(advice_lines(explain, advice, &listed))),
              KEY("objective_seeds", advice->objective_seeds));
 }
 

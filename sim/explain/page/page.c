@@ -106,7 +106,9 @@ static void episodes(const struct explain *explain, const struct story *story)
 
 static void advice_section(const struct explain *explain, const struct advice *advice)
 {
-    section(explain, "WHAT WOULD HAVE HELPED", advice_lines(explain, advice));
+    struct listed_fixes listed = {0};
+    section(explain, "WHAT WOULD HAVE HELPED", advice_lines(explain, advice, &listed));
+    print_reruns(explain, advice, &listed);
 }
 
 /* The summary has the lesser harms and the caveats. */
@@ -189,13 +191,10 @@ static void recovery_and_order(const struct explain *explain)
 {
     struct lines lines = {0};
     struct recovery_steps recovery_steps = list_recovery_steps(explain);
-    for (uint32_t i = 0; i < recovery_steps.count; i++) {
-        const struct step *step = &recovery_steps.steps[i];
-        /* After the outage, the advice to start or reconnect nodes only repeats the story. */
-        if (!is_brief(explain) || !recovery_steps.is_hindsight ||
-            (step->kind != RECOVERY_START && step->kind != RECOVERY_NETWORK))
-            lines_add(&lines, step->what, step->text);
-    }
+    if (is_brief(explain) && recovery_steps.is_hindsight)
+        recovery_steps.count = 0;
+    for (uint32_t i = 0; i < recovery_steps.count; i++)
+        lines_add(&lines, recovery_steps.steps[i].what, recovery_steps.steps[i].text);
     if (recovery_steps.count &&
         recovery_steps.steps[recovery_steps.count - 1].kind >= RECOVERY_MEMBERS)
         lines_add(&lines, "note", "Steps that change members or can lose data were not simulated.");

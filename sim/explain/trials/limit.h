@@ -14,7 +14,8 @@ struct missed_limit {
     bool is_time;
     bool of_failovers;    /* a run without a failover has no value, and meets the limit */
     bool is_clients_wait; /* the measure is client.wait_ms over the whole run */
-    double endless;       /* the value that stands for one that would grow for ever */
+    bool is_share_of_requests, is_share_of_time; /* of the whole run */
+    double endless; /* the value that stands for one that would grow for ever */
 };
 
 /* A run's value of the limited measure. */

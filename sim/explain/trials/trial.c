@@ -263,6 +263,10 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
     if (apply_variant(variant, trials->scenario, &scenario)) {
         uint64_t seed = prepare_trial(trials, number, &scenario);
         struct observed seen;
+        uint64_t required = 0;
+        for (uint32_t i = 0; i < scenario.item_count; i++)
+            if (!scenario.items[i].optional && !scenario.items[i].chaos)
+                required |= entry_bit(i);
         disable_timeline_entries(&scenario, trials, variant);
         bool waits_longer = longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario);
         run_execute(run, &scenario, seed,
@@ -271,6 +275,7 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
                                           .subscribe = observed_open,
                                           .context = &seen});
         score = score_trial(trials, run, &seen);
+        score.lacks_target = score.decided && seen.skipped_entries & required;
     }
     scenario_close(&scenario);
     return score;

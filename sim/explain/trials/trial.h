@@ -51,9 +51,15 @@ struct score {
      * Raft's clients use the first. May be 0 if the wait was shorter than LONG_WAIT_NS. */
     uint64_t fault_waits_ns[WAIT_GROUPS];
     uint64_t leaderless_ns, catch_up_ns;
-    uint64_t fault_wait_ns;  /* for not-survived: the longest wait of the goal's kind */
-    uint64_t lost;           /* acknowledged records or entries that were lost */
-    uint64_t destroyed;      /* the lost ones that no node has, not even one that is down */
+    uint64_t fault_wait_ns; /* for not-survived: the longest wait of the goal's kind */
+    uint64_t lost;          /* acknowledged records or entries that were lost */
+    uint64_t destroyed;     /* the lost ones that no node has, not even one that is down */
+    uint64_t failed;        /* commands, reads and records that were refused or timed out */
+    /* If the goal's limit is on a share of the whole run: the failed requests or the time without a
+     * leader, of which it is the share. Otherwise 0. */
+    uint64_t failures_in_share;
+    uint64_t duration_ns;
+    uint32_t clients;
     uint32_t early_faults;   /* faults that began before the first leader was elected */
     uint32_t isr_drops;      /* how often a broker was fenced, or a follower left an ISR */
     uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
@@ -69,6 +75,7 @@ struct score {
     /* `decided`: the run gave a result. `missed`: the run failed an expectation. */
     bool decided, missed;
     bool library_failed; /* HARM_safety is due to a failed library, not a broken rule */
+    bool lacks_target;   /* an entry found no target, so that `raftsim run` would have stopped */
     bool hides_outage;   /* the times include outages that only the fix's longer timeout hides */
     uint64_t hash;
     uint64_t events; /* the run's cost, which includes its packets */
@@ -81,6 +88,12 @@ static inline bool broke_safety_rule(const struct score *score)
     return harms_have(score->harms, HARM_safety);
 }
 
+static inline bool ends_without_service(const struct score *score)
+{
+    return score->harms &
+           (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
+}
+
 /* Returns true if the fault splits the network into groups, whichever action it uses. */
 bool splits_network(const struct scenario *scenario, const struct deed *fault);
 
@@ -90,10 +103,8 @@ struct goal goal_of(const struct run *run, enum gauge harmless);
  * the subject has neither a limit nor one of the run's harms, returns goal_of(run, harmless). */
 struct goal goal_of_subject(const struct run *run, const struct subject *subject,
                             const struct missed_limit *limit, enum gauge harmless);
-/* Names the quantity that problem_size_to_show returns, such as "the time without a leader". */
+/* Names the quantity that problem_size_to_show returns, such as "time without a leader". */
 const char *goal_quantity_name(const struct goal *goal);
-/* Names it before a figure, as in "Time without a leader" or "Lost records". */
-const char *goal_quantity_label(const struct goal *goal);
 struct score score_of(const struct run *run, const struct goal *goal);
 /* Returns the size of the goal's harm for JSON. Unlike in the text, a wait there includes the
  * outages of partitions that no client used. */
@@ -103,9 +114,13 @@ static inline bool falls_by_a_tenth(uint64_t before, uint64_t after)
 {
     return after < before && before - after >= before / 10;
 }
-/* Returns true if the amount falls by a tenth, or so far that the run meets the goal's limit. */
+/* Returns true if the amount falls by a tenth, or so far that the run meets the goal's limit.
+ * A longer run dilutes a share, so its failures must fall by a tenth too. */
 static inline bool is_clear_gain(const struct score *before, const struct score *after)
 {
+    if (after->duration_ns > before->duration_ns && before->failures_in_share &&
+        !falls_by_a_tenth(before->failures_in_share, after->failures_in_share))
+        return false;
     return falls_by_a_tenth(before->amount, after->amount) ||
            (after->amount < before->amount && after->reading.meets && !before->reading.meets);
 }
@@ -113,8 +128,6 @@ static inline bool is_clear_gain(const struct score *before, const struct score 
  * score->amount. For an outage that lasts to the end of the run, score->amount is only a count,
  * such as of offline partitions, so the outage's duration is returned instead. */
 uint64_t problem_size_to_show(const struct goal *goal, const struct score *score);
-/* Returns true if that size is the longest wait for service. */
-bool goal_shows_wait(const struct goal *goal);
 /* Returns true if the quantity that advice tries to reduce is shown as a time in ns, and false if
  * it is shown as a count, such as of Kafka records, followers or terms. */
 bool amount_is_time(const struct goal *goal);
