@@ -14,11 +14,12 @@ for scenario in majority-lost kraft-zone-lost i6-persist-after-send half-link-tc
     run_explain "$scenario"
     holds "the advice for $scenario has at most 20 lines" advice_has_at_most_20_lines
 done
-holds "the best fix has its evidence and its command" advised Survive "Turn pre-vote on" "Unnecessary terms: 15 to 0." "--set"
-holds "not having the passing fault gets one line without a number" advised hindsight "Not having the network faults"
+holds "the best fix has its evidence and its command" eval 'advised Survive "Turn pre-vote on" "--set" &&
+    says_like "RERUNS unnecessary terms .* as written 15 .* with fix 1 0 "'
+holds "not having the passing fault is a row, and no fix" eval 'says_like "without line [0-9]+ 0 " && lacks "Fix the network"'
 holds "changes that did not help are left out" lacks "did not help"
 run_explain half-link-tcp -v
-tells "-v shows them" "Not having the network faults" "did not help"
+tells "-v shows them" "did not help"
 run_explain half-link-tcp --format json
 holds "and so does JSON" jq -e '[.advice_words[].what] | index("2") and index("no help")' "$folder/out"
 run_explain unclean-election

@@ -51,6 +51,6 @@ claim "an undone setting has its old and new value" 'fix("give_up = \"6s\"").own
 
 explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}'
 "$program" explain "$folder/case.json" --seeds 2 --set 'expect={"terms.begun": "<= 1"}' >"$folder/out"
-holds "a fix that breaks a passed check says so without -v" says "breaks terms.begun <= 1"
+holds "a fix that breaks a passed check says so without -v" says "breaks the check terms.begun <= 1"
 "$program" explain scenarios/incidents/i3-no-loop.json --seeds 2 >"$folder/out"
-holds "a wait is not compared with that of a run which a violation stopped" eval 'says "Broken rules: 1 to 0" && lacks "instead of"'
+holds "the wait of a run that a violation stopped is a lower bound" says_like "RERUNS broken rules .* as written 1 at least .*fix 1\)? 0 [0-9]"

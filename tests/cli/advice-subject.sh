@@ -29,11 +29,11 @@ two_outages='"duration": "40s", "invented_delays": true, "windows": {"late": ["2
  {"at": "25s", "do": "disk-stall", "node": "all", "for": "5s"}]'
 explain "$etcd, $two_outages"', "objectives": {"client.wait_ms@late": "<= 2s"}'
 holds "an objective on a window blames the fault in that window, and not the longer outage" \
-    eval 'says "Cause: the disk stall" && advised 1 "Use faster" "client.wait_ms@late: " && lacks -E "[0-9] Give the servers enough CPU"'
+    eval 'says "Cause: the disk stall" && advised 1 "Use faster" && says "RERUNS client.wait_ms@late" && lacks -E "[0-9] Give the servers enough CPU"'
 again --set 'objectives={"client.wait_ms": "<= 2s"}'
 holds "a second fault that misses the limit too is named" says_like "Cause: the process pause[^.]*\. The disk stall[^.]* would also miss the limit alone"
 again --set 'objectives={}' --set 'expect={"availability": ">= 99 %"}'
-holds "a lower limit of a check is measured as a share" says_like "availability: [0-9.]+ % to (99|100)[0-9.]* %"
+holds "a lower limit of a check is measured as a share" says_like "RERUNS availability .* as written [0-9.]+ % .*fix 1\)? (99|100)[0-9.]* %"
 again --set 'objectives={"client.wait_ms": "<= 2s"}' --set 'timeline[1].for=10s' --format json
 holds "faults that are each enough are named as such" json_has '(.sufficient | length == 2) and (.cause | test("Each of these faults alone"))'
 again --set 'objectives={}' --set 'expect={"terms.begun": ">= 50"}' --format json
@@ -41,15 +41,16 @@ holds "a check that asks for more trouble is no subject" json_has '.subject.kind
 
 explain "$etcd"', "duration": "30s", "objectives": {"failover_ms": "<= 5s"},
  "timeline": [{"at": "4s", "do": "crash", "node": "follower"}, {"at": "15s", "do": "crash", "node": "leader"}]'
-holds "a failover that never ended is measured too" says_like "failover_ms: unbounded to [0-9.]+ m?s"
+holds "a failover that never ended is measured too" says_like "RERUNS failover_ms .* as written unbounded .* with fix 1 [0-9.]+ m?s"
 holds "a server that stays down is restarted, without a deadline" says_like "[0-9] Restart n[0-9] before the next fault\."
-again --set 'timeline[0].for=25s' --set 'timeline[1].for=14s'
-holds "a quick repair of a passing crash gets no number" eval 'says_like "hindsight Restarting n[0-9] after [0-9.]+ s would" && lacks -E "[0-9] Restart"'
+again --set 'timeline[0].for=25s' --set 'timeline[1].for=14s' --format json
+holds "a quick repair of a passing crash gets no number" \
+    json_has '[.advice[] | select(.helps and (.does | startswith("Restart")))] | length > 0 and all(.actionable | not)'
 
 explain "$(kafka "$three_replicas")"', "duration": "45s", "objectives": {"client.wait_ms": "<= 2s"}, "elector": {"replica_lag": "10s"},
  "timeline": [{"at": "10s", "do": "delay", "to": "b2", "both": true, "add": "500ms", "for": "30s"}]' --set 'clients[0].produce.every=100ms'
-holds "not having a passing network fault gets no number" eval 'says "hindsight Not having the network faults" && lacks -E "[0-9] Fix the network"'
-tells "no setting helped, by a named measure" "No setting that raftsim tried safely improved the clients' longest wait."
+holds "not having a passing network fault gets no number" eval 'says "without line" && lacks -E "[0-9] Fix the network"'
+tells "a search that finished without a fix says so" "raftsim found no change to advise."
 again --set 'clients[0].produce.every=100ms' --set 'objectives={}' --format json
 holds "JSON keeps that fix" json_has 'any(.advice[]; .helps and (.actionable | not) and (.does | startswith("Fix the network")))'
 holds "a timer that gets a slow broker dropped from the ISR says so" \
@@ -62,7 +63,7 @@ tells "lost data is the subject, although an objective on time decided the verdi
 explain "$(kafka '"replication_factor": 2, "min_insync_replicas": 1, "unclean_leader_election": true')"', "duration": "40s",
  "timeline": [{"at": "3s", "do": "crash", "node": "b2", "for": "22s"}, {"at": "20s", "do": "crash", "node": "b1"}]'
 holds "unclean elections are a cause, although the records would otherwise be on a broker that stays down" \
-    says_like "Cause: [^.]*unclean leader election.*trade-off [^:]*Turn unclean elections off.* Destroyed records: [0-9]+ to 0, but [0-9]+ are only on nodes that stay down.*leaderless partitions"
+    says_like "Cause: [^.]*unclean leader election.*trade-off Turn unclean elections off.* only on nodes that stay down.*leaderless partitions.* with trade-off [0-9]+ \(all offline\)"
 
 explain "$(kafka "$three_replicas" ', "size": "10kB"')"', "duration": "60s",
  "timeline": [{"at": "10s", "do": "disk-slow", "node": "b1", "fsync": "400ms"}]' --set 'clients[0].produce.every=100ms' --format json
@@ -84,7 +85,8 @@ expect "overlapping power losses cost the quorum" 1 "$program" run "$folder/over
 expect "  but the first alone does not" 0 "$program" run "$folder/overlap.json" --strict --set 'timeline[2]=null'
 "$program" explain "$folder/overlap.json" --runs 3 --jobs 1 >"$folder/out"
 holds "  so the second is named as a cause" says_like "Cause: [^.]*power loss on n3"
-holds "  and five voters are advised, although a slow leader then still delays the failover" advised 1 "cluster.nodes=5" "5 s to 0 ms"
+holds "  and five voters are advised, although a slow leader then still delays the failover" \
+    eval 'advised 1 "cluster.nodes=5" && says "as written 5 s" "with fix 1 0 ms"'
 
 explain "$(kafka "$three_replicas")"', "duration": "25s", "objectives": {"client.wait_ms": "<= 8s"},
  "timeline": [{"at": "5s", "do": "cut", "from": "b1", "to": "b2", "both": true, "for": "9s"}]'
@@ -111,7 +113,7 @@ plan halves '{"duration": "50s", "seed": 772, "network": {"transport": "tcp", "l
 holds "a fault that doubles the outage is named, although the clients wait as long without it" \
     says_like "Cause: [^.]*(\. It was made worse by )?the added latency from n2"
 holds "a fix shows the measure of the verdict, and not only the wait" \
-    says_like "enough CPU and memory\. Longest time without a partition leader: 2[0-9.]+ s to 0 ms\. Clients. longest wait"
+    says_like "enough CPU and memory.* RERUNS longest time without .*a partition leader.* as written 2[0-9.]+ s .*fix [0-9]\) 0 ms"
 
 plan removed '{"seed": 67, "duration": "125s", "cluster": {"nodes": 3, "zones": ["a", "b", "c"], "raft": {"preset": "k3s"}},
  "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.25]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
@@ -124,7 +126,7 @@ expect "a failed check is explained although the trial of a zone failure has no 
 explain "$etcd"', "duration": "30s", "objectives": {"availability": ">= 99.9 %"},
  "timeline": [{"at": "4s", "do": "crash", "node": ["n1", "n2", "n3"], "for": "3s"}, {"at": "6s", "do": "crash", "node": "leader"}]' -v
 tells "a run that stopped early is not compared with reruns that go on" "raftsim cannot tell, because the run did not reach its end."
-holds "  not even to measure a fault's removal" lacks "availability goes from"
+holds "  not even to measure a fault's removal" lacks RERUNS
 
 k3s='"cluster": {"nodes": 3, "raft": {"preset": "k3s"}}, "clients": [{"propose": {"every": "250ms"}, "timeout": "2s"}]'
 explain "$k3s"', "duration": "40s", "objectives": {"failover_ms": "<= 4s"},
@@ -134,7 +136,7 @@ tells "a shorter timeout is tried for a missed limit, although the stalled leade
 explain "$k3s"', "duration": "40s", "objectives": {"client.wait_ms": "<= 2s"},
  "timeline": [{"at": "12s", "do": "crash", "node": "leader"}, {"at": "15s", "do": "pause", "node": "leader", "for": "5s"}]'
 tells "a run that stopped at an unmatched target says so" "This run stopped early, because" "matched no target"
-holds "  and gets no advice that rests on longer reruns" lacks -E "Better in|rests on|HOW TO GET"
+holds "  and gets no advice that rests on longer reruns" lacks -E "with fix|rests on|HOW TO GET"
 
 explain "$(kafka "$three_replicas")"', "duration": "70s", "timeline": [{"at": "8s", "do": "destroy", "node": "b2", "for": "25s"},
  {"at": "14s", "do": "isolate", "node": "b1", "for": "40s"}, {"at": "23s", "do": "crash", "node": "b1", "power": true, "for": "15s"}]'
@@ -148,7 +150,7 @@ tells "five voters are advised if a fault on one voter's links costs the quorum"
 explain '"duration": "45s", "seed": 334, "cluster": {"nodes": 3, "raft": {"preset": "nomad"}}, "clients": [{"propose": {"every": "250ms"}}],
  "objectives": {"failover_ms": "<= 5s"}, "timeline": [{"at": "10ms", "do": "campaign", "node": "n2"}, {"at": "4s", "do": "crash", "node": "n1", "for": "9s"},
  {"at": "5s", "do": "disk-stall", "node": "n3", "for": "9s"}, {"at": "12s", "do": "disk-stall", "node": "n2", "for": "25s"}]'
-tells "the faults that miss the limit together are mentioned beside a later cause" "The other faults together would also miss the limit."
+holds "the row without a later cause shows that the other faults miss the limit too" says_like "without [^ ]+( [0-9]+)? ([5-9]|1[0-9])[0-9.]* s"
 
 explain "$(kafka "$three_replicas")"', "duration": "40s", "elector": {"timeout": "18s"}, "objectives": {"failover_ms": "<= 12s"},
  "timeline": [{"at": "5s", "do": "crash", "node": "b1"}]' --format json

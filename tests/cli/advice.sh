@@ -64,7 +64,7 @@ holds "the page of cures fits 80 columns" fits
 explain_raft_scenario nomad 3 '{"at": "20s", "do": "slow", "node": "n1", "add": "800ms", "for": "20s"}' --set 'expect={"client.wait_ms": "<= 1s"}'
 holds "a starved server gets more CPU" advised Remove "enough CPU"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader", "for": "4s"}, {"at": "40s", "do": "pause", "node": "leader", "for": "4s"}'
-holds "a timeout that outlasts pauses is named, but not advised" says "does not advise the following change. Lengthen" "prevents the elections, but clients wait"
+holds "a timeout that outlasts pauses is named, but not advised" says "trade-off Lengthen" "prevents the elections, but clients wait"
 explain_raft_scenario nomad-1.8 3 '{"at": "9s", "do": "flap", "node": "n2", "down": "5s", "up": "9s"}'
 holds "a follower that returns and deposes calls for a version with pre-vote" advised Survive "with pre-vote (Nomad 1.9"
 holds "and then for a mended link" advised Remove "Fix the network"
@@ -82,7 +82,8 @@ holds "a leader hands over before a restart, by its system's command" advised 1 
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "remove-node", "node": "leader"}'
 holds "and before it is removed" advised 1 "before you remove the leader (etcd-3.5: etcdctl move-leader)"
 explain_raft_scenario tikv 3 '{"at": "20s", "do": "pause", "node": "n2", "for": "20s"}, {"at": "20.1s", "do": "transfer", "to": "n2"}'
-holds "a transfer to a paused node gets another target" advised 1 "Transfer leadership to n3 instead" "unfinished operations goes from 1 to 0"
+holds "a transfer to a paused node gets another target" advised 1 "Transfer leadership to n3 instead"
+holds "  and then finishes" says_like "RERUNS unfinished .* as written 1 .* with fix 1 0 "
 explain_raft_scenario swarm 3 '{"at": "20s", "do": "stop", "node": "leader"}'
 holds "but not where no such command is known" lacks "stop_hands_over"
 explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "9s"}, {"at": "12s", "do": "stop", "node": "n3", "for": "9s"}'
@@ -92,7 +93,7 @@ holds "a voter that was stopped for good is removed" advised Survive "Remove eac
 explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "crash", "node": "n3"}, {"at": "30s", "do": "stop", "node": "n2", "for": "20s"}'
 holds "the dead one of three voters is replaced, for removing it would not help" advised 1 "Restart n3 before the next fault"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "stop", "node": ["n2", "n3"]}'
-tells "no cure passes through a single voter" "does not advise the following change. Retire" "has a single voter"
+tells "no cure passes through a single voter" "trade-off Retire" "has a single voter"
 explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "stop", "node": ["n2", "n3", "n4"]}'
 holds "servers that are retired leave first" advised 1 "remove each from the cluster first"
 explain_raft_scenario consul 5 '{"at": "15s", "do": "stop", "node": "n3"}, {"at": "18s", "do": "stop", "node": "n2"}, {"at": "21s", "do": "stop", "node": "n4"}'
@@ -164,8 +165,9 @@ explain_kafka_scenario '"nodes": 7, "controllers": 1' '"partitions": 6, "min_ins
 holds "racks come before a fourth replica, which a wider fault would defeat" advised 1 "broker.rack"
 explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "replication_factor": 1' '{"at": "15s", "do": "stop", "node": "n2", "for": "35s"}'
 holds "one replica becomes three" advised 1 "replication factor 3"
-explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "15s", "do": "drop", "to": "n3", "kinds": "produce", "for": "30s"}' --set 'clients[0].at=n1'
-holds "dropped requests of producers point to the clients' path" advised hindsight "path from clients"
+explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "15s", "do": "drop", "to": "n3", "kinds": "produce", "for": "30s"}' \
+    --set 'clients[0].at=n1' --format json
+holds "dropped requests of producers point to the clients' path" json_has 'any(.advice[]; .helps and (.does | contains("path from clients")))'
 holds "and not to the links between servers" lacks -E "[Ff]ix the network"
 explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "stop", "node": "n2", "for": "5s"},
  {"at": "15s", "do": "isolate", "node": "n2", "for": "30s"}, {"at": "18s", "do": "stop", "node": "n3", "for": "5s"},
@@ -197,7 +199,7 @@ holds "the clients' timeout is advised on any network" advised 1 "request.timeou
 holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout=" && lacks "elector.timeout="'
 "$program" explain -v i10-election-churn --seeds 3 --set duration=20s --set network.latency=60ms \
     --set 'expected_harms=["no-leader"]' >"$folder/out"
-holds "a seed that never elects a leader counts as leaderless throughout" says "median goes from 20 s to"
+holds "a seed that never elects a leader counts as leaderless throughout" says_like "as written (at least )?[0-9.]+ s 20 s "
 
 holds "where a live leader was deposed, only a missed limit gets a shorter timeout, and no advice lengthens the outage" \
     python3 tests/cli/lib/harmless_advice.py "$program" "$folder" "$(few_or_all 8 20)"

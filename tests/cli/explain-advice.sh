@@ -37,7 +37,7 @@ print(results.count(False), results.count(None), len(results) - results.count(No
 }
 holds "the checker accepts the cause and the advice" test "$(count_flaws '')" = "0 0 True"
 holds "it rejects another fault, setting and figure" \
-    test "$(count_flaws 's/crash of/restart of/; s/factor 3)/factor 4)/; s/ to 0\./ to 1./')" = "3 0 True"
+    test "$(count_flaws 's/crash of/restart of/; s/factor 3)/factor 4)/; /with fix 1/s/ 0 / 1 /')" = "3 0 True"
 
 "$program" explain tests/cli/schedules/two-crashes-and-message-loss.json --runs 1 --jobs 1 >"$folder/out"
 holds "each crash without which the outage of writes is no harm is a cause" says_like 'Cause: the crash of b2 .* and the crash of b3 '

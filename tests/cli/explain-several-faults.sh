@@ -73,8 +73,8 @@ holds "a fix that ends the harm is advised, although another fault leaves a long
 
 explain 2 '' '{"at": "10s", "do": "stop", "node": "b1", "for": "45s"}, {"at": "25s", "do": "pause", "node": "follower", "for": "20s"}' \
     --set 'topics[0].partitions=3' --set 'cluster.nodes=["b1", "b2", "b3"]' --set cluster.controllers=null
-holds "a fix for the controller's outage says that clients still wait" \
-    says_like "Restarting b1 after [0-9.]+ s would have helped\. Time without a controller: [0-9.]+ s to 0 ms\. Clients still wait"
+holds "the row without the controller's outage shows that clients still wait" \
+    says_like "RERUNS time without a controller .*longest wait.* without [a-z0-9 ]+ 0 ms( -)? [0-9.]+ s"
 
 plan scenario '{"duration": "90s", "cluster": {"nodes": 3, "raft": {"preset": "hashicorp-1.6"}},
  "network": {"transport": "tcp", "latency": "1ms", "bandwidth": "50Mbit/s"}, "clients": [{"propose": {"every": "200ms"}}],

@@ -70,7 +70,7 @@ holds "steps for an outage that is over are left out" lacks "HOW TO GET"
 explain -v
 tells "  unless -v is given" "HOW TO GET THE QUORUM BACK SOONER NEXT TIME"
 explain --set 'timeline[0].for=null'
-tells "  but the advice to remove a dead voter stays" "remove those voters"
+holds "  even if a dead voter remains" lacks "HOW TO GET"
 
 holds "the story covers the subject's interval, client and partition in random incidents" \
     python3 -B tests/drawn/story_law.py "$program" "$folder" 1 "$(few_or_all 4 300)"

@@ -27,7 +27,7 @@ tells "an older log is told with both ends" \
     "n2 had a newer log (index 109, term 1) than n1 (index 91, term 1)."
 tells "a link that is down is a vote that is missing" "n3 could not be reached because the link was down."
 tells "advice says what it was and what it became" "cluster.raft.pre_vote=true" \
-    "the time without a leader goes from 1.44 s to 0 ms"
+    "RERUNS time without a leader" "as written 1.44 s" "with fix 1 0 ms"
 holds "a page fits 80 columns" fits
 cat >"$folder/leaves.json" <<'END'
 {"duration": "60s", "network": {"latency": {"uniform": ["1ms", "5ms"]}},
@@ -89,7 +89,7 @@ explain "$folder/replaced.json"
 tells "servers that are replaced one by one must be removed one by one" "The quorum grew from 2 to 4" \
     " Survive it next time: 1 Remove each voter that is permanently down" "raft/peers.json"
 explain scenarios/migration-pauses.json
-tells "how often random faults hit the leader is luck: all seeds count" "other seeds" "the median goes from"
+holds "how often random faults hit the leader is luck: all seeds count" says_like "other seeds .* with fix 1( [0-9.]+ m?s){3}"
 cat >"$folder/stale.json" <<'END'
 {"seed": 1, "duration": "60s", "network": {"rtt": "1ms"},
  "cluster": {"nodes": 3, "zones": {"a": ["n1"], "b": ["n2", "n3"]}, "raft": {"flavor": "paper",

@@ -4,6 +4,8 @@ usage: advice_laws.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]
 The JSON of `explain` only says what to change. Each effect is measured by `raftsim run`."""
 import json
 import math
+import re
+import shlex
 import sys
 from collections.abc import Iterator
 
@@ -11,17 +13,26 @@ from laws.case import Case, require
 from laws.reading import figure, harms
 from laws.runner import law, main
 from objective_incidents import objective_incident
-from scenario_facts import Json
+from scenario_facts import Json, has_topics
 
 RUNS = 6  # This is the fewest that can confirm a fix.
 OTHER_SEEDS = 7
+FAILURES = ("command.refused", "command.unknown", "read.refused", "read.unknown", "produce.unknown")
+UNITS_MS = {None: 1, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}
+
+
+def explanation(case: Case) -> tuple[Json, Json]:
+    """Returns the seed's incident and its explanation."""
+    scenario = objective_incident(case.seed)
+    return scenario, json.loads(case.shared_output("explain", "incident", scenario, "-v", "--format", "json",
+                                                   "--runs", str(RUNS), "--jobs", "1"))
 
 
 def explained_incident(case: Case) -> tuple[Json, Json]:
-    """Returns the seed's incident and its explanation. Skips the law unless that has a subject to measure."""
-    scenario = objective_incident(case.seed)
-    require(case.run("incident", scenario)["verdict"] != "pass" or harms(case.run("incident", scenario)))
-    explained = json.loads(case.shared_output("explain", "incident", scenario, "--format", "json", "--runs", str(RUNS), "--jobs", "1"))
+    """Like `explanation`, but skips the law unless the incident has a subject to measure."""
+    result = case.run("incident", objective_incident(case.seed))
+    require(result["verdict"] != "pass" or harms(result))
+    scenario, explained = explanation(case)
     require(explained["subject"] and explained["subject"]["measure"])
     return scenario, explained
 
@@ -85,6 +96,51 @@ def numbered_fix_matters(case: Case) -> Iterator[str]:
         case.count(subject["kind"], scenario)
         if not helps(fix, 0) and 2 * sum(helps(fix, offset + 1) for offset in range(OTHER_SEEDS)) < OTHER_SEEDS:
             yield f"{subject['measure']} does not fall with {' '.join(fix['set'])}"
+
+
+def table_of_reruns(explained: Json) -> tuple[list[dict[str, str]], str]:
+    """Returns the rows of the table as it is printed, and the notes below it. A row maps each title to its cell."""
+    items = next(section["items"] for section in explained["page"] if section.get("title") == "RERUNS")
+    titles, *rows = ([cell.get("text", "") for cell in row] for row in items[0]["rows"])
+    return ([dict(zip(["label", *titles[1:]], row)) for row in rows], " ".join(item.get("text") or "" for item in items[1:]))
+
+
+def is_shown(row: dict[str, str], title: str, value: float) -> bool:
+    """A column may be left out only if it is all zero, or repeats the subject's."""
+    cell = row.get(title, list(row.values())[1]).removeprefix("at least ").removeprefix("just over ").split(" (")[0]
+    printed = re.fullmatch(r"([\d.,]+)(?: (ms|s|min|h))?", cell)
+    if title not in row and not value:
+        return True
+    if not printed or bool(printed[2]) != (title == "longest wait"):
+        return False
+    rounding = 0.501 * 10 ** -len(printed[1].partition(".")[2]) if printed[2] else 0
+    return abs(float(printed[1].replace(",", "")) - value / UNITS_MS[printed[2]]) <= rounding
+
+
+@law("Raft", "Kafka", "failed requests")
+def row_equals_run(case: Case) -> Iterator[str]:
+    """A numbered fix's wait and counts are those of `raftsim run` with its --set, unless a note says that the run stops."""
+    scenario, explained = explanation(case)
+    lines = explained["advice_words"]
+    commands = {line["what"]: after["text"] for line, after in zip(lines, lines[1:]) if line["what"].isdigit()}
+    require(commands)
+    rows, notes = table_of_reruns(explained)
+    for number, command in commands.items():
+        words = shlex.split(command)
+        row = next(row for row in rows if re.search(rf"\bfix {number}\b", row["label"]))
+        result = json.loads(case.command("run", case.save("incident", scenario), "--format", "json", *words[words.index("--seed"):]))
+        if re.search(rf"fix {number}\b[^.]*a fault finds no target", notes):
+            case.count("stops", scenario)
+            if "matched no target" not in json.dumps(result):
+                yield f"the run with fix {number} does not stop"
+            continue
+        failed = sum(figure(result, name) for name in FAILURES)
+        case.count("failed requests" if failed else "no failed request", scenario)
+        measured = {"longest wait": figure(result, "client.wait_ms"), "failed requests": failed,
+                    "lost records" if has_topics(scenario) else "lost writes": figure(result, "data.lost")}
+        for title, value in measured.items():
+            if not is_shown(row, title, value):
+                yield f"`run` gives {title} {value:g}, but the row is {row}"
 
 
 if __name__ == "__main__":

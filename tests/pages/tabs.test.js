@@ -26,7 +26,7 @@ function native(scenario, command, ...flags) {
 }
 
 /* Returns the trace hash that the flags of each advised fix or prevention give. */
-const hashesOfFixes = (scenario, {advice, preventions = [], advice_about: staging}) => [...advice.filter(fix => fix.helps), ...preventions]
+const hashesOfFixes = (scenario, {advice, preventions = [], advice_about: staging}) => [...advice.filter(fix => fix.helps && fix.actionable), ...preventions]
   .map(fix => native(scenario, 'run', ...[...staging, ...fix.set].flatMap(one => ['--set', one])).trace_hash);
 
 async function openTab(page, tab) {
@@ -47,7 +47,7 @@ playgroundTest('each tab begins with the native verdict, keeps the warnings and 
 
 playgroundTest('Apply gives the run of the native flags, and is undone in one step', {fragment: linkTo(CLOUDFLARE)}, async page => {
   await openTab(page, 'explain');
-  assert.match(await text(page, '#explain'), /Turn pre-vote on[^]*goes from 1.44 s to 0 ms/);
+  assert.match(await text(page, '#explain'), /Turn pre-vote on[^]*RERUNS[^]*as written\s*1.44 s[^]*with fix 1\s*0 ms/i);
   await page.locator('.apply').first().click();
   await waitForResult(page);
   await openTab(page, 'details');

@@ -1,10 +1,9 @@
-"""Checks the cause, the recovery steps and the advice in the default text of `raftsim explain`.
+"""Checks the cause, the recovery steps, the advice and the table of reruns in the default text of `raftsim explain`.
 
 The facts come from the scenario file and from `raftsim run`, with and without each change. The JSON of `explain` only
 supplies the --set values of fixes whose command the text leaves out. A sentence about other seeds is checked on a few
 seeds of the checker's own, and only for its direction."""
 import json
-import math
 import re
 import shlex
 import subprocess
@@ -16,8 +15,8 @@ from typing import Any, Callable, Iterator
 Json = dict[str, Any]
 Sets = tuple[str, ...]
 
-FIGURE = r"((?:at least |just over )?[\d.,]+(?: (?:ms|s|min|h))?)"
-OFFLINE = r"(?: \((all|[\d,]+) only on nodes that stay down\))?"
+CELL = r"(?:(?:at least |just over )?[\d.,]+(?: (?:ms|s|min|h|%))?(?: \((?:all|[\d,]+) offline\))?|unbounded|none|-)"
+FAILURES = ("command.refused", "command.unknown", "read.refused", "read.unknown", "produce.unknown")
 UNITS = {"": 1, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}
 OTHER_SEEDS = 4
 HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader": "no-leader",
@@ -85,11 +84,7 @@ CONDITIONS = {
     r"the lack of pre-vote": (r'^(?!.*"pre_vote": true)', "pre-vote on"),
     r"a version without pre-vote": (r'"(kraft-3\.9|hashicorp-1\.6)"', "version with pre-vote")}
 # Sentences that say nothing about this run.
-REMARKS = re.compile(
-    r"Run `raftsim tune`|raftsim does not (simulate|advise the)|With many partitions|Consider this only if|Use -v|"
-    r"Raise --runs|Cost: |Rebalances and log recovery|Shorter server timeouts are not advised|raftsim skipped \d+ change|"
-    r"But it does not reliably improve|But other runs did not confirm|Shortening the other server timeouts is not advised|"
-    r"Avoiding (either one|any one of them) would")  # the last is checked with each cause
+REMARKS = re.compile(r"Run `raftsim tune`|Raise --runs|Cost: |Rebalances and log recovery|raftsim skipped \d+ change")
 
 
 def agrees(figure: str, value: float | None) -> bool:
@@ -194,8 +189,6 @@ class Case:
             lines = self.explained["advice_words"]
             command = next(after for line, after in zip(lines, lines[1:]) if line["what"] == entry.label)
             entry.sets = values_of(shlex.split(command["text"]), "--set")
-        if entry.sets is None and entry.label == "hindsight":
-            entry.sets = self.base + tuple(next(fix["set"] for fix in self.explained["advice"] if fix["helps"] and not fix["actionable"]))
         if entry.sets is None:
             named = [fix for fix in self.explained["advice"] if not fix["helps"] and all(
                 re.split(r": |\. | \(", re.sub(r"^If [^,]*, ", "", part))[0][1:] in entry.text
@@ -304,7 +297,7 @@ def needs_several(case: Case, kept: list[str | None]) -> bool:
 
 
 def is_necessary_condition(case: Case, found: re.Match[str], fact: str, undoing: str) -> bool:
-    entries = [entry for entry in case.advice if undoing in entry.text and entry.label != "no help"]
+    entries = [entry for entry in case.advice if undoing in entry.text]
     return bool(re.search(fact.format(*found.groups()), json.dumps(case.tree))) and any(
         is_smaller(*pair) for entry in entries for pair in case.pairs(entry))
 
@@ -353,12 +346,6 @@ def aggravating(case: Case, _: Entry, listed: str) -> bool | None:
     return all_known([*named, *(path is not None and makes_worse(path) for path in named_paths(case, listed))])
 
 
-@claim(r"^The other faults together would also miss the limit\.$")
-def others_miss_together(case: Case, entry: Entry) -> bool | None:
-    path = named_paths(case, entry.text)[0]
-    return path is not None and case.run(case.base + (f"{path}.for=0s" if "for" in case.entry_at(path) else f"{path}=null",))["verdict"] != "pass"
-
-
 @claim(r"^None of them does as much harm alone, and ")
 def none_is_enough(case: Case, _: Entry) -> bool:
     return needs_several(case, [])
@@ -386,7 +373,7 @@ def no_single_fault(case: Case, _: Entry) -> bool:
 
 @claim(rf"(?i)^(?:If the downtime was planned, )?((?:{'|'.join(INSTRUCTIONS)}).*)\.$")
 def instruction(case: Case, entry: Entry, words: str, *_: str) -> bool | None:
-    if not entry.label.isdigit() and entry.label not in ("trade-off", "wait"):
+    if not entry.label.isdigit() and entry.label != "trade-off":
         return None
     sets = " ".join(case.sets_of(entry))
     left_out = re.match(r"Leave out .*\(line (\d+)", words)
@@ -397,112 +384,15 @@ def instruction(case: Case, entry: Entry, words: str, *_: str) -> bool | None:
             and (entry.heading != "End it now:" or not entry.label.isdigit() or acts_after_an_outage(case, sets)))
 
 
-@claim(r"^(?:Not having the .*|Replacing .*) would have helped\.$")
-def hindsight(case: Case, entry: Entry) -> bool:
-    return any(is_smaller(*pair) for pair in case.pairs(entry))
-
-
-@claim(r"^Restarting (.*?) would have helped\.$")
-def restart_times(case: Case, entry: Entry, listed: str) -> bool:
-    """Each named server is down for the stated time in the run with the fix."""
-    _, after = next(case.pairs(entry))
-    lengths = dict(one.split(".for=") for one in case.sets_of(entry) if ".for=" in one)
-    downtimes = [(action.get("nodes") or [], float(found[1]) * UNITS[found[2]]) for action in after["actions"]
-                 if (found := re.fullmatch(r"([\d.]+)(\w+)", lengths.get(action["id"], "")))]
-    return all(any(name in (*nodes, "each server") and agrees(figure, length) for nodes, length in downtimes)
-               for names, figure in re.findall(rf"(?:^|, | and )(.+?) after {FIGURE}", listed)
-               for name in re.split(r", | and ", names))
-
-
 def acts_after_an_outage(case: Case, sets: str) -> bool:
     at = re.search(r'"at": "([\d.]+)(m?s)"', sets)
     return at is not None and any(0 < outage["start_ms"] <= float(at[1]) * UNITS[at[2]]
                                   for outage in case.run(case.base)["outages"])
 
 
-def has_figure(run: Json, label: str, figure: str) -> bool | None:
-    if label.startswith("Lost"):
-        return agrees(figure, metric(run, "data.lost"))
-    if label.startswith("Clients'"):
-        return agrees(figure, metric(run, "client.wait_ms"))
-    if label.startswith("Unnecessary"):
-        return int(figure.replace(",", "")) <= metric(run, "terms.begun")
-    spans = [(one["subject"], one["start_ms"], (one["end_ms"] or run["simulated_ms"]) - one["start_ms"])
-             for one in run["outages"]]
-    if label.startswith(("Time without a leader", "Time without a controller")) and "," not in label:
-        lengths = [length for subject, _, length in spans if subject == "leader"]
-        return figure.startswith("at least") == ("no-leader" in harms_of(run)) and (
-            figure.startswith("at least") or agrees(figure, sum(lengths)) or agrees(figure, sum(lengths[1:])))
-    lengths = [0, metric(run, "client.wait_ms"), *(length for *_, length in spans)]
-    if label == "Longest time without service":
-        return any(agrees(figure, length) for length in lengths)
-    if label not in LENGTHS_OF_HARMS:
-        return None
-    # A harm may be a part of an outage, or a series of outages. Without the harm, some outage must be that long.
-    stated = [harm["text"] for harm in run["harms"] if harm["name"] == LENGTHS_OF_HARMS[label]]
-    if stated:
-        return f" {figure}" in stated[0] or any(agrees(figure, length) for length in lengths if length)
-    number, unit = figure.split()
-    return any(agrees(figure, length) or float(number) * UNITS[unit] < length for length in lengths)
-
-
-@claim(rf"^(?!.*typical|Lost )([A-Z][^:(]*): {FIGURE} to {FIGURE}\.$")
-def figures(case: Case, entry: Entry, label: str, old: str, new: str) -> bool | None:
-    before, after = next(case.pairs(entry))
-    return all_known([has_figure(before, label, old), has_figure(after, label, new)])
-
-
-@claim(rf"^Lost [a-z ]+: {FIGURE}{OFFLINE} to {FIGURE}{OFFLINE}\.$")
-def lost_figures(case: Case, entry: Entry, *printed: str | None) -> bool:
-    def is_split(run: Json, lost: str | None, offline: str | None) -> bool:
-        return agrees(lost or "", metric(run, "data.lost")) and agrees(
-            (lost if offline == "all" else offline) or "0", metric(run, "data.offline"))
-    before, after = next(case.pairs(entry))
-    return is_split(before, *printed[:2]) and is_split(after, *printed[2:])
-
-
-@claim(rf"^Clients wait longer: {FIGURE} instead of {FIGURE}\.$")
-def longer_wait(case: Case, entry: Entry, new: str, old: str) -> bool | None:
-    return figures(case, entry, "Clients'", old, new)
-
-
-@claim(rf"^Clients still wait {FIGURE}\.$")
-def same_wait(case: Case, entry: Entry, figure: str) -> bool | None:
-    return has_figure(next(case.pairs(entry))[1], "Clients'", figure)
-
-
-@claim(r"^[A-Z][^:]* in a typical other run: ")
-def typical_gain(case: Case, entry: Entry) -> bool:
-    return any(is_smaller(*pair) for pair in case.pairs(entry, 1))
-
-
-@claim(r"^In a typical other run, clients wait ")
-def typical_longer_wait(case: Case, entry: Entry) -> bool | None:
-    return any(metric(after, "client.wait_ms") > metric(before, "client.wait_ms")
-               for before, after in case.pairs(entry, 1)) if case.tree.get("clients") else None
-
-
-@claim(r"^Th(?:e|is) run (no longer|still) ends in an outage\.$")
-def ending(case: Case, entry: Entry, word: str) -> bool:
-    before, after = (harms_of(run) & ENDLESS for run in next(case.pairs(entry)))
-    return bool(before) and bool(before & after if word == "still" else before - after)
-
-
-@claim(r"^Better in (\d+) of (\d+) other runs")
-def better(case: Case, entry: Entry, wins: str, runs: str) -> bool:
-    """Even without a loss, a sign test at 2.5 % needs this many wins."""
-    return math.ceil(-math.log2(0.025)) <= int(wins) <= int(runs) <= case.other_runs and any(
-        is_smaller(*pair) for pair in case.pairs(entry))
-
-
 @claim(r"^This rests on only (\d+) runs? with the problem\.$")
 def few_runs(case: Case, _: Entry, runs: str) -> bool:
     return 0 < int(runs) <= 1 + min(case.other_runs, 5)
-
-
-@claim(rf"^A problem remains in most runs: the cluster {HARM}\.$")
-def remaining_harm(case: Case, entry: Entry, harm: str) -> bool:
-    return any(HARMS[harm] in harms_of(after) for _, after in case.pairs(entry))
 
 
 @claim(r"^With (?:this change|both changes), a broker is dropped from the ISR")
@@ -511,11 +401,10 @@ def dropped_from_isr(case: Case, entry: Entry) -> bool:
     return after > before
 
 
-@claim(rf"^Destroyed records: {FIGURE} to {FIGURE}, but {FIGURE} (?:is|are) only on nodes that stay down\.$")
-def offline_records(case: Case, entry: Entry, old: str, new: str, offline: str) -> bool:
+@claim(r"^The records are then intact, but only on nodes that stay down\.$")
+def offline_records(case: Case, entry: Entry) -> bool:
     before, after = next(case.pairs(entry))
-    return (agrees(old, metric(before, "produce.lost")) and agrees(new, metric(after, "produce.lost"))
-            and agrees(offline, metric(after, "data.lost") - metric(after, "produce.lost")))
+    return metric(after, "data.offline") > 0 and metric(after, "produce.lost") < metric(before, "produce.lost")
 
 
 @claim(rf"^But another problem (?:becomes more frequent|appears in this run): the cluster {HARM}\.$")
@@ -596,30 +485,71 @@ def no_fix(case: Case, _: Entry) -> bool:
     return not case.fixes
 
 
-@claim(r"^No setting that raftsim tried safely improved ")
-def no_setting(case: Case, _: Entry) -> bool:
-    return all(fix.heading == "Remove the cause:" for fix in case.fixes)
+# ---- the table of reruns ----
+
+def read_table(text: str) -> dict[str, dict[str, str]]:
+    """Maps the label of each row to its cells, by their titles. A title may have two lines, and so may a label."""
+    found = re.search(r"^RERUNS(.*\n(?:   .*\n)?)((?:  .*\n)+)", text, re.M)
+    if not found:
+        return {}
+    edges = [0, *(cell.end() for cell in re.finditer(rf"(?<= ){CELL}(?= |$)", found[2].splitlines()[0]))]
+    header = (" " * len("RERUNS") + found[1]).splitlines()
+    titles = [" ".join(" ".join(line[start:end] for line in header).split()) for start, end in zip(edges, edges[1:])]
+    return {" ".join(label.split()): dict(zip(titles, re.findall(CELL, cells)))
+            for label, cells in re.findall(rf"\s*(.+?)((?: +{CELL}){{{len(titles)}}})$", found[2], re.M | re.S)}
 
 
-@claim(rf'^A timeout of {FIGURE} would be too short, because the scenario\'s "(pause|isolate)" fault delayed heartbeats by {FIGURE}\.$')
-def fault_delayed_heartbeats(case: Case, _: Entry, _timeout: str, action: str, delay: str) -> bool | None:
-    """Checks only that such a fault lasted that long."""
-    lengths = [re.fullmatch(r"([\d.]+)(m?s)", str(one.get("for"))) for one in case.tree.get("timeline", []) if one["do"] == action]
-    number, unit = delay.split()
-    return any(found and float(found[1]) * UNITS[found[2]] >= float(number) * UNITS[unit] for found in lengths) or None
+def sets_of_row(case: Case, label: str) -> Sets | None:
+    """Returns None for a fault that was left out in a way that no --set repeats. The claims about the cause test those."""
+    if found := re.search(r"\b(fix|trade-off)(?: (\d+))?\)?$", label):
+        entries = case.fixes if found[1] == "fix" else [entry for entry in case.advice if entry.label == "trade-off"]
+        return case.sets_of(entries[int(found[2] or 1) - 1])
+    if label in ("as written", "its beginning", "with a client", "without faults"):
+        return case.base
+    if label.startswith("with "):
+        return next(case.base + tuple(fix["set"]) for fix in case.explained["advice"]
+                    if label == f"with {fix['own_names'] or ' '.join(fix['set'])}")
+    return next((case.base + tuple(one["set"]) for one in case.explained["preventions"]
+                 if f"({label.removeprefix('without ')})" in one["does"]), None)
 
 
-@claim(r"^Th(?:ese changes|is change) did not help: (.*)\.$")
-def no_help(case: Case, _: Entry, listed: str) -> bool:
-    """On some seed, such a change leaves the worst harm, or leaves the clients' wait and only has it judged otherwise."""
-    def leaves_wait(before: Json, after: Json) -> bool:
-        return "data-lost" not in harms_of(before) and (
-            metric(after, "client.wait_ms") > max(0.85 * metric(before, "client.wait_ms"), UNITS["s"]))
+def has_figure(run: Json, label: str, figure: str) -> bool | None:
+    if label.startswith("Lost"):
+        lost, _, offline = figure.removesuffix(" offline)").partition(" (")
+        return agrees(lost, metric(run, "data.lost")) and agrees(lost if offline == "all" else offline or "0", metric(run, "data.offline"))
+    if label == "Longest wait":
+        return agrees(figure, metric(run, "client.wait_ms"))
+    if label == "Failed requests":
+        return agrees(figure, sum(metric(run, name) for name in FAILURES))
+    if label.startswith("Unnecessary"):
+        return int(figure.replace(",", "")) <= metric(run, "terms.begun")
+    spans = [(one["subject"], one["start_ms"], (one["end_ms"] or run["simulated_ms"]) - one["start_ms"])
+             for one in run["outages"]]
+    if label.startswith(("Time without a leader", "Time without a controller")):
+        lengths = [length for subject, _, length in spans if subject == "leader"]
+        return figure.startswith("at least") == ("no-leader" in harms_of(run)) and (
+            figure.startswith("at least") or agrees(figure, sum(lengths)) or agrees(figure, sum(lengths[1:])))
+    lengths = [0, metric(run, "client.wait_ms"), *(length for *_, length in spans)]
+    if label == "Longest time without service":
+        return any(agrees(figure, length) for length in lengths)
+    if label not in LENGTHS_OF_HARMS:
+        return None
+    # A harm may be a part of an outage, or a series of outages. Without the harm, some outage must be that long.
+    stated = [harm["text"] for harm in run["harms"] if harm["name"] == LENGTHS_OF_HARMS[label]]
+    if stated:
+        return f" {figure}" in stated[0] or any(agrees(figure, length) for length in lengths if length)
+    number, unit = figure.split()[-2:]
+    return any(agrees(figure, length) or float(number) * UNITS[unit] < length for length in lengths)
 
-    def leaves_harm(entry: Entry) -> bool:
-        return any(not before["harms"] or before["harms"][0]["name"] in harms_of(after) or leaves_wait(before, after)
-                   for before, after in case.pairs(entry))
-    return all(leaves_harm(Entry("no help", words)) for words in listed.split("; "))
+
+def check_table(case: Case) -> Iterator[tuple[str, bool | None]]:
+    """Compares each row with the run of this seed, unless a note below the table says why they differ."""
+    words = " ".join(case.text.split()).lower()
+    for label, cells in read_table(case.text).items():
+        sets = sets_of_row(case, label)
+        if sets is not None and not re.search(rf"{re.escape(label)}(?:,| and)[^.]*(finds no target|old timeout)", words):
+            yield f"{label}: {cells}", all_known([has_figure(case.run(sets), title.capitalize(), figure)
+                                                  for title, figure in cells.items() if title != "other seeds"])
 
 
 # ---- recovery steps ----
@@ -669,3 +599,4 @@ def check(program: str, scenario: Path, text: str, flags: list[str]) -> Iterator
             is_procedure = entry in steps and not re.search(r"(?<![:\d])\d", sentence)
             if result is not None or not (is_procedure or REMARKS.match(sentence)):
                 yield sentence, result
+    yield from check_table(case)
