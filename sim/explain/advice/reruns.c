@@ -190,8 +190,7 @@ static void add_notes(struct table *table)
 {
     const struct advice *advice = table->advice;
     const struct trial_variant *before = &advice->before;
-    note_rows(table, table->skip_fault,
-              "a fault finds no target. The rerun skips it, where `raftsim run` stops");
+    note_rows(table, table->skip_fault, "a fault finds no target, which would stop a normal run");
     note_rows(table, table->miss_leader, "a fault misses the leader, so only other seeds count");
     note_rows(table, table->hide_outage, "outages are judged by the old timeout");
     if (advice->subject == ADVISED_CLIENT_ADDED)
