@@ -366,7 +366,7 @@ static const struct {
      BRIEF,
      {OUTAGE},
      "!RERUNS",
-     {FIX(a, SETTING, RATED(SAME, COUNT, COUNT), .is_setting = true,
+     {FIX(a, SETTING, RATED(SAME, COUNT, COUNT, ON(1, 0)), .is_setting = true,
           .variant = {.tried = 2,
                       .scores = (struct score[]){{.decided = true}, {.client_wait_ns = 30 * S}}})}},
     {"but not if the fault then misses the leader",
