@@ -85,7 +85,8 @@ static struct grid_row shown_cells(const struct grid *grid, const struct grid_ro
 /* Returns the table as it is printed: without hidden columns, and with the titles as row 0. */
 static struct grid shown_grid(const struct doc *doc, const struct grid *grid)
 {
-    struct grid shown = {or_empty(grid->caption), grid->indent, .headed = grid->headed};
+    struct grid shown = {or_empty(grid->caption), grid->indent, .headed = grid->headed,
+                         .wraps_titles = grid->wraps_titles};
     struct grid_row titles = title_row(grid, doc->format == DOC_TEXT);
     for (const struct grid_column *column = grid->columns; column->title; column++)
         if (!column->hidden)
@@ -208,9 +209,25 @@ static void print_line(struct doc *doc, const struct layout *layout, const struc
     doc_print(doc, "%s", doc_cursor(doc) ? "\n" : "");
 }
 
+/* Moves the end of each title, from the first space after a third of it, to a second line. */
+static void wrap_titles(struct grid_row *titles)
+{
+    for (struct grid_cell *cell = titles->cells; cell < titles->cells + titles->count; cell++) {
+        const char *space = strchr(cell->words + strlen(cell->words) / 3, ' ');
+        if (!space)
+            continue;
+        cell->below = space + 1;
+        cell->words = str("%.*s", (int)(space - cell->words), cell->words);
+    }
+}
+
 static void write_text(struct doc *doc, const struct grid *grid)
 {
     struct layout layout = lay_out(grid, doc->columns);
+    if (grid->wraps_titles && layout.gap < GAP) {
+        wrap_titles(grid->rows);
+        layout = lay_out(grid, doc->columns);
+    }
     doc_print(doc, "%s", grid->headed ? "\n" : "");
     DOC_SAY(doc, str_escaped(grid->caption), .gap = true);
     for (const struct grid_row *row = grid->rows; row < grid->rows + grid->count; row++) {

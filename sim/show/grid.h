@@ -30,8 +30,9 @@ struct grid_row {
 
 struct grid {
     const char *caption;
-    size_t indent; /* in a terminal */
-    bool headed;   /* the first column's title is the heading of a section */
+    size_t indent;     /* in a terminal */
+    bool headed;       /* the first column's title is the heading of a section */
+    bool wraps_titles; /* a terminal that is too narrow breaks each title in two */
     struct grid_column columns[GRID_COLUMNS_MAX + 1]; /* no row of titles if all are "" */
     struct grid_row *rows;
     size_t count;

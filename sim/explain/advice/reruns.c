@@ -162,24 +162,6 @@ static bool repeats_subject(const struct grid *grid, enum table_column column)
     return true;
 }
 
-/* Breaks each title in two after its first third, unless the table fits the page without. */
-static void break_titles_to_fit(struct grid *grid, size_t page_width)
-{
-    size_t width = 0;
-    for (enum table_column column = 0; column < COLUMNS; column++) {
-        size_t widest = text_width(grid->columns[column].title);
-        for (size_t row = 0; row < grid->count; row++)
-            widest = max_u64(widest, text_width(grid->rows[row].cells[column].words));
-        width += grid->columns[column].hidden ? 0 : widest + 2;
-    }
-    for (enum table_column column = SUBJECT; width > page_width && column < COLUMNS; column++) {
-        const char *title = grid->columns[column].title;
-        const char *space = strchr(title + strlen(title) / 3, ' ');
-        if (space)
-            grid->columns[column].title = str("%.*s\n%s", (int)(space - title), title, space + 1);
-    }
-}
-
 static void note_rows(struct table *table, struct strs labels, const char *remark)
 {
     grid_note(&table->grid, LABEL,
@@ -220,6 +202,7 @@ void print_reruns(const struct explain *explain, const struct advice *advice,
         .grid = {
             .indent = 2,
             .headed = true,
+            .wraps_titles = true,
             .columns = {{"RERUNS"},
                         {subject, .right = true},
                         {"other seeds", .right = true},
@@ -242,7 +225,6 @@ void print_reruns(const struct explain *explain, const struct advice *advice,
     for (enum table_column column = OTHER_SEEDS; column < COLUMNS; column++)
         table.grid.columns[column].hidden =
             !table.has_figure[column] || repeats_subject(&table.grid, column);
-    break_titles_to_fit(&table.grid, explain->page.doc->columns);
     add_notes(&table);
     doc_grid(explain->page.doc, &table.grid);
 }
