@@ -593,12 +593,18 @@ static bool worsens_check(struct search *search, struct fix *fix)
     struct trials *trials = &search->advice->trials;
     struct scenario changed = {0};
     uint32_t count = 0;
-    if (own->finding_count && apply_variant(&fix->variant, own->scenario, &changed)) {
+    if (!own->finding_count)
+        return false;
+    if (apply_variant(&fix->variant, own->scenario, &changed)) {
         uint64_t limit = trials->event_limit + EVENTS_TIMES * run_cost(own);
         run_execute(search->run, &changed, own->seed, &(struct run_options){.event_limit = limit});
-        trials->check_undecided |= search->run->end == RUN_LIMIT && own->end != RUN_LIMIT;
+        enum run_end end = search->run->end;
+        trials->check_undecided |=
+            end != own->end && (end == RUN_LIMIT || end == RUN_MISSED_TARGET);
         trials->spent += run_cost(search->run);
         count = (uint32_t)min_u64(own->finding_count, search->run->finding_count);
+    } else {
+        trials->check_undecided = true;
     }
     for (uint32_t i = 0; i < count && !fix->misses; i++) {
         const struct expectation_result *before = &own->findings[i];
