@@ -15,7 +15,7 @@ jobs:
       image: debian:12 # ci.yml says why
       options: --init --privileged
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates curl etcd-server chromium
+      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates curl etcd-server chromium maven
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # release-check builds the last release
@@ -32,4 +32,6 @@ jobs:
         with:
           components: clippy
       - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
+      # Nomad and Vault need micromamba, so the stage live-actions reports them as skipped here.
+      - run: make servers
       - run: make setup release-check

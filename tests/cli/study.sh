@@ -71,7 +71,7 @@ tells "  have their harms in rising order" "Harm with disk fsync 700ms to 900ms"
 expect "harm in a few runs" 0 run_report --runs 4 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
 tells "  is named" "Harm with crash node all: all 4 runs"
 holds "  but ranks no row" lacks "Worst"
-expect "a change that vanishes in rounding" 0 run_report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
+expect "a change that vanishes in rounding" 0 run_report --runs 10 --matrix 'clients[0].timeout=8001ms,8002ms' --set 'timeline[0].power=true' \
     --set 'until={"recovered": "20s"}'
 tells "  is no trend" "Every value of client timeout gives the same runs"
 expect "a change within the tolerance" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --tolerance 1000%
