@@ -41,3 +41,22 @@ holds "a client that closes its connection after a timeout reconnects soon after
     test "$(first_answer_of_n3 "${only_n3[@]}")" -le 52
 holds "  but a gRPC client keeps it, and waits for TCP's backoff" \
     test "$(first_answer_of_n3 "${only_n3[@]}" --set 'clients[0].reconnect=1s')" -eq 71
+
+"$program" run "$folder/etcd.json" --format json --set 'timeline[0].at=20.0005s' >"$folder/out"
+holds "a request that is in flight when the power fails is not refused" \
+    json_has '.metrics | ."command.refused" == 0 and ."command.unknown" > 0'
+
+waits "a producer that has no connection yet dials again after its dial timeout" kafka 14 17 \
+    --set 'topics[0].replication_factor=1' --set 'clients[0].produce.from=21s' --set 'timeline[0].for=14s'
+
+"$program" run "$folder/etcd.json" --format json --set 'clients[0].endpoints=["n3"]' --set 'timeline[0].node=n3' \
+    --set 'timeline[0].for=15s' >"$folder/out"
+holds "a client that keeps asking the machine is no harm to the cluster, as over tcp" \
+    json_has '.harms == [] and .metrics."client.wait_ms" > 15000'
+
+# Prints the CSV row of the last seed. The gRPC client never gives up its connection. Arguments: seeds.
+last_row()
+{
+    "$program" sweep "$folder/etcd.json" --seeds "$1" --jobs 1 --format csv --set 'clients[0].reconnect=1s' | tail -n 1
+}
+holds "a run inherits no stalled connection from the run before it" test "$(last_row 1..4)" = "$(last_row 4..4)"

@@ -44,19 +44,20 @@ TEST(a_limit_without_a_source_is_one_mebibyte)
 }
 
 static const struct {
-    const char *raft, *first_size, *second_size;
+    const char *preset, *raft, *first_size, *second_size;
     bool is_same;
 } edits[] = {
-    {", 'max_entries': 0", SIZED, SIZED, false},
-    {", 'max_entries': 0", "", "", true},
-    {"", "", SIZED, true},
+    {"swarm", ", 'max_entries': 0", SIZED, SIZED, false},  /* a limit in bytes */
+    {"keeper", ", 'max_entries': 0", SIZED, SIZED, false}, /* a limit in entries */
+    {"nats", ", 'max_entries': 0", "", "", true},
+    {"nats", "", "", SIZED, true},
 };
 
 TEST_EACH(lifting_a_limit_changes_the_settings_only_if_commands_have_a_size, 0, countof(edits))
 {
     struct scenario first, second;
-    read_with(&first, "nats", "", edits[_i].first_size);
-    read_with(&second, "nats", edits[_i].raft, edits[_i].second_size);
+    read_with(&first, edits[_i].preset, "", edits[_i].first_size);
+    read_with(&second, edits[_i].preset, edits[_i].raft, edits[_i].second_size);
     ck_assert(scenarios_have_same_settings(&first, &second) == edits[_i].is_same);
     scenario_close(&first);
     scenario_close(&second);
