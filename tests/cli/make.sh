@@ -41,7 +41,8 @@ holds "check runs the core of the tests" stages_are check "${core[@]}"
 holds "ci-extra runs the stages that check lacks, and no other" stages_are ci-extra "${rest[@]}" {mutants,same}-sample
 holds "ci runs both" stages_are ci "${core[@]}" "${rest[@]}" {mutants,same}-sample
 holds "release-check runs every stage whole, the repeats, and compares with the last release" \
-    stages_are release-check "${core[@]}" "${rest[@]}" mutants same pages wasm-test asan-cli regress compatible adapters
+    stages_are release-check "${core[@]}" "${rest[@]}" mutants same pages wasm-test asan-cli regress compatible adapters \
+    live-actions
 holds "  those of check before the longest" \
     grep -qE -- '--keep-going --resume .* golden .* units .* cli .* cli-long .* asan-cli$' <(make --dry-run release-check)
 holds "  and only there do the laws draw all their scenarios" \

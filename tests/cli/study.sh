@@ -73,6 +73,8 @@ tells "  is named" "Harm with crash node all: all 4 runs"
 holds "  but ranks no row" lacks "Worst"
 expect "a change that vanishes in rounding" 0 run_report --runs 10 --matrix 'clients[0].timeout=8001ms,8002ms' --set 'timeline[0].power=true' \
     --set 'until={"recovered": "20s"}'
+holds "  ranks no row" lacks "Worst"
+expect "a timeout that no request reaches" 0 run_report --runs 10 --matrix 'clients[0].timeout=8s,9s' --set 'until={"recovered": "20s"}'
 tells "  is no trend" "Every value of client timeout gives the same runs"
 expect "a change within the tolerance" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --tolerance 1000%
 holds "  ranks no row" lacks "Worst"
