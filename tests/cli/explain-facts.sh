@@ -51,3 +51,20 @@ plan stopped '{"duration": "130s", "network": {"transport": "tcp"}, "topics": [{
   {"at": "110s", "do": "restart", "node": ["b1", "c1"]}]}'
 "$program" run "$folder/stopped.json" >"$folder/out"
 holds "spurious elections at one instant have no rate" says_like "Healthy partitions had [0-9]+ spurious elections\. "
+
+plan rotating '{"seed": 745, "duration": "138s", "cluster": {"nodes": 3, "zones": ["a", "b", "c"], "raft": {"preset": "vault"}},
+ "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.2]}}, "disk": {"fsync": {"uniform": ["1ms", "5ms"]}},
+ "clients": [{"propose": {"every": "200ms", "ask": "any", "from": "12s"}, "timeout": "5s", "reconnect": "1s"}],
+ "timeline": [{"at": "15s", "do": "disk-slow", "node": "n2", "for": "12s", "fsync": "1500ms"},
+  {"at": "30s", "do": "loss", "for": "5s", "from": "follower", "both": true, "probability": 0.3},
+  {"at": "38s", "do": "crash", "node": "n2", "for": "35s", "power": true}]}'
+explain rotating
+tells "a period of failures ends with its last failed request" "failed between 15.000 s and 95.200 s"
+tells "  and not every failure is blamed on the faulty node" "which is a problem only because a client kept asking a faulty node"
+
+plan paused '{"duration": "90s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.6"}},
+ "clients": [{"propose": {"every": "200ms", "ask": "any", "from": "12s"}, "timeout": "5s"}],
+ "timeline": [{"at": "20s", "do": "crash", "node": "leader", "for": "1s"}, {"at": "25s", "do": "pause", "node": "follower", "for": "50s"}]}'
+explain paused
+holds "a run that warns of requests to a faulty node is not called harmless" \
+    eval 'says "no harm apart from the requests to a faulty node" && lacks "raftsim tune"'

@@ -253,7 +253,7 @@ static const struct decision clients[] = {
      RAFT("30s") STRICT ANY_NODE("propose") LED(THEN("5s", "isolate", ON("n3"))),
      "harms: none | status: 0 | excused: requests-failed | "
      "requests-failed: * commands from the client failed, "
-     "only because a client kept asking a faulty node"},
+     "which is a problem only because a client kept asking a faulty node"},
     {"failures within a wait's limit are no harm",
      RAFT("30s") ANY_NODE("propose") LED(N3_CUT_OFF("5s", "6s")),
      "harms: none | excused: none"},

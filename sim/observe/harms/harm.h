@@ -136,7 +136,7 @@ uint32_t harms_not_checked(const struct cluster_state *cluster);
 bool metric_list_contains(const char *list, const char *metric);
 
 /* Ends the description of a harm in account.excused. */
-#define EXCUSED_REASON "only because a client kept asking a faulty node"
+#define EXCUSED_REASON "which is a problem only because a client kept asking a faulty node"
 /* Completes "3 runs ..." for the runs with such a harm. */
 #define EXCUSED_PREDICATE "had failed or slow requests, " EXCUSED_REASON
 

@@ -43,9 +43,12 @@ static const char *describe_failed_requests(const struct harm_view *view,
 
 static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
 {
-    return flow_part(measures_service(view->measures), PART_FAILURES,
-                     decode_client_or_partition(result->subject),
-                     (struct interval){result->began_ns, result->ended_ns});
+    const struct service *service = measures_service(view->measures);
+    const struct flow_id id = decode_client_or_partition(result->subject);
+    const struct client_flow *client = client_flow_at(service, id);
+    const struct failure_bursts *bursts = view->as_client ? &client->all_bursts : &client->bursts;
+    return flow_part(service, PART_FAILURES, id,
+                     (struct interval){result->began_ns, bursts->worst_last_ns});
 }
 
 const struct harm harm_requests_failed = {
