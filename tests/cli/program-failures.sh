@@ -83,6 +83,9 @@ write_failing_program second ':; fi; if [ $calls -eq 2 ]; then echo KeyError >&2
 expect "a failure in only the second of two runs is the program's" 3 "$program" run "$folder/raft.json" --verify \
     --backend "$folder/second"
 tells "  and says how to repeat it" 'in the second of two runs side by side (--verify)' 'KeyError'
+write_failing_program mute-second ':; fi; if [ $calls -eq 2 ]; then exit 1'
+"$program" test "$folder/raft.json" --backend "$folder/mute-second" --runs 1 >"$folder/out" 2>"$folder/err"
+tells "  and how to accept it" "raft:crash=ended without an answer when it started, in the second"
 
 write_failing_program chatty 'seq 100000 >&2; exit 1'
 expect "a program may print more than a pipe holds" 3 "$program" run "$folder/raft.json" --backend "$folder/chatty"

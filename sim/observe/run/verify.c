@@ -120,8 +120,11 @@ static const struct judge *user_failure(const struct run *run)
 /* Only the first run is reported, so it ends with the failure of the second. */
 static void fail_as_second(struct run *run, const struct judge *failure)
 {
-    cluster_break(run->cluster, LIBRARY_FAILED, raft_set_next(&failure->nodes, 0), 0,
-                  "%s, in the second of two runs side by side (--verify)", failure->detail);
+    const char *detail = failure->detail;
+    IN_OWN_SCOPE(cluster_user_code_failed(
+        run->cluster, raft_set_next(&failure->nodes, 0),
+        str("%.*s", failure->what_from - 1, detail),
+        str("%s, in the second of two runs side by side (--verify)", detail + failure->what_from)));
 }
 
 /* Both runs share the process of a user's program. Once that fails, neither run may call it again,
