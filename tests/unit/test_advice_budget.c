@@ -40,6 +40,27 @@ TEST(a_long_run_gets_its_cause_and_the_fixes_that_concern_its_subject)
 }
 END_TEST
 
+/* The routines start after the reader, and so exceed their limit on events. */
+TEST(a_fix_whose_cost_is_unknown_is_not_advised)
+{
+    struct advised *it = advised_run(
+        "'duration': '100000s', 'until': {'recovered': '5s'}, 'expect': {'terms.begun': '<= 1'}, "
+        "'clients': [{'read': {'every': '1s', 'from': '99000s'}}], " PRESET("etcd-3.4", "")
+            TIMELINE(FOR("8s", "isolate", "follower", "8s")));
+    struct advice advice;
+    struct listed_fixes listed = {0};
+    bool any_helps = false;
+    advice_find(&it->explain, &advice);
+    assert_says("the advice", advised_text(advice_lines(&it->explain, &advice, &listed)),
+                "[trade-off] Turn pre-vote on ... did not finish ... !shorter timeout ... ![1]");
+    for (size_t i = 0; i < advice.fixes.count; i++)
+        any_helps |= advice.fixes.items[i].helps;
+    ck_assert_msg(any_helps, "removing the fault needs no routine, and still helps");
+    advice_close(&advice);
+    advised_free(it);
+}
+END_TEST
+
 TEST(more_seeds_allow_more_reruns_of_any_length)
 {
     ck_assert_uint_eq(least_reruns(1), 12);

@@ -139,6 +139,11 @@ static const struct row searches[] = {
              DO("4s", "crash", "'node': ['n2', 'n3', 'n4'], 'for': '12s'")
                  AND FOR("4s", "crash", "n1", "1s")),
      "+cluster.restart_after=10s;"},
+    {"a fix is checked although a later fault then finds no target",
+     SECONDS(20) ETCD ", 'expect': {'leader_changes': '<= 50'}" TIMELINE(
+         DO("4s", "disk-full", "'node': ['n1', 'n2'], 'for': '12s'")
+             AND FOR("10s", "pause", "candidate", "10ms")),
+     "+timeline[0].for=0s"},
     {"stopping a hung leader ends an outage that has begun",
      SECONDS(30) PRESET("nomad", "") ", 'clients': [{'propose': {'every': '500ms'}, 'timeout': "
                                      "'1s'}]" THEN(FOR("2s", "disk-stall", "n1", "25s")),

@@ -148,6 +148,7 @@ struct fix {
     bool ends_now;     /* an operator applies the fix after the harm has begun */
     bool works;        /* the reruns show that the fix reduces the harm, whatever it costs */
     bool helps;        /* the fix works, and will be advised */
+    bool unchecked;    /* the fix works, but a run that checks its cost gave no result */
     bool undoes_cause; /* `condition` is named as a cause */
     struct routine_cost routines[ROUTINE_COUNT];
     /* why the fix makes the scenario worse across seeds, or NULL */

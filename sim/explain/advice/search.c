@@ -584,28 +584,41 @@ static bool is_check_worse(const struct expectation_result *before,
     return !after->got.known || fabs(after->got.number - limit) > fabs(before->got.number - limit);
 }
 
+/* Runs `changed` in search->run, to compare its checks with those of `own`. A fix may leave a later
+ * fault without a target. That would stop the run before its checks, so the fault is skipped. */
+static void rerun_for_checks(struct search *search, const struct run *own, struct scenario *changed)
+{
+    struct trials *trials = &search->advice->trials;
+    struct run *run = search->run;
+    uint64_t limit = trials->event_limit + EVENTS_TIMES * run_cost(own);
+    run_execute(run, changed, own->seed, &(struct run_options){.event_limit = limit});
+    if (run->end == RUN_MISSED_TARGET && own->end != RUN_MISSED_TARGET) {
+        trials->spent += run_cost(run);
+        for (uint32_t i = 0; i < changed->item_count; i++)
+            changed->items[i].optional = true;
+        run_execute(run, changed, own->seed, &(struct run_options){.event_limit = limit});
+    }
+    trials->spent += run_cost(run);
+    trials->check_undecided |= run->end == RUN_LIMIT && own->end != RUN_LIMIT;
+}
+
 /* Returns true if the fix makes a failed check worse, and stores it in fix->misses. A check that
  * passes often asserts the very problem, such as a hung leader that is never replaced. So a fix may
  * break it, and names it in fix->breaks. */
 static bool worsens_check(struct search *search, struct fix *fix)
 {
     const struct run *own = search->explain->run;
-    struct trials *trials = &search->advice->trials;
     struct scenario changed = {0};
-    uint32_t count = 0;
     if (!own->finding_count)
         return false;
-    if (apply_variant(&fix->variant, own->scenario, &changed)) {
-        uint64_t limit = trials->event_limit + EVENTS_TIMES * run_cost(own);
-        run_execute(search->run, &changed, own->seed, &(struct run_options){.event_limit = limit});
-        enum run_end end = search->run->end;
-        trials->check_undecided |=
-            end != own->end && (end == RUN_LIMIT || end == RUN_MISSED_TARGET);
-        trials->spent += run_cost(search->run);
-        count = (uint32_t)min_u64(own->finding_count, search->run->finding_count);
-    } else {
-        trials->check_undecided = true;
+    if (!apply_variant(&fix->variant, own->scenario, &changed)) { /* as in worsens_objective */
+        scenario_close(&changed);
+        own = search->base;
+        bool valid = apply_variant(&fix->variant, own->scenario, &changed);
+        must(valid);
     }
+    rerun_for_checks(search, own, &changed);
+    uint32_t count = (uint32_t)min_u64(own->finding_count, search->run->finding_count);
     for (uint32_t i = 0; i < count && !fix->misses; i++) {
         const struct expectation_result *before = &own->findings[i];
         if (!is_check_worse(before, &search->run->findings[i]))
@@ -695,8 +708,9 @@ static void confirm_fixes(struct search *search)
                      !is_worse_across_seeds(advice, fix) && !worsens_objective(search, fix) &&
                      !worsens_check(search, fix);
         /* A check that gave no result has not shown that the fix is harmless. */
-        advice->untried += fix->helps && trials->check_undecided;
-        fix->helps &= !trials->check_undecided;
+        fix->unchecked = fix->helps && trials->check_undecided;
+        fix->helps &= !fix->unchecked;
+        advice->untried += fix->unchecked;
         note_if_limit_is_still_missed(&trials->goal, fix);
         has_fix[fix_group_of(fix)] |= is_advised(fix);
     }

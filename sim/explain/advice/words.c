@@ -294,6 +294,8 @@ static const struct fix *setting_with_shortest_wait(const struct advice *advice)
 /* Says why a tempting fix is not advised. */
 static const char *objection_text(const struct fix *fix)
 {
+    if (fix->unchecked)
+        return "But a run that checks its cost did not finish.";
     if (fix->misses)
         return str("But %s misses the %s %s.", fix->misses_check ? "it" : "across several seeds it",
                    fix->misses_check ? "check" : "objective", fix->misses);
