@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "raft/raft.h"
+#include "sim/base/paths.h"
 #include "sim/base/scan.h"
 #include "sim/base/suggest.h"
 
@@ -318,6 +319,44 @@ static bool read_enum_name(struct cursor *cursor, const char *key, name_of *name
                   suggest_hint(&nearest).text);
 }
 
+/* Appends a JSON string to `text`, decoded. A string that cannot be decoded, such as half of a
+ * surrogate pair, is appended as it is. */
+static void add_decoded(struct text *text, struct piece string)
+{
+    cJSON *decoded = cJSON_ParseWithLength(string.at, string.size);
+    if (decoded)
+        text_add(text, "%s", decoded->valuestring);
+    else
+        text_bytes(text, strip_quotes(string).at, strip_quotes(string).size);
+    cJSON_Delete(decoded);
+}
+
+static bool read_string(struct cursor *cursor, const char *key, struct piece *string)
+{
+    return peek_char(cursor) == '"' ? read_raw_value(cursor, string)
+                                    : type_error(cursor, key, "a string");
+}
+
+/* Appends the value of "fail" to `failure`, with spaces for line breaks, tabs and NUL. A line break
+ * could forge a line of raftsim's output, and NUL would cut off what tells two failures apart. */
+static bool read_failure_text(struct cursor *cursor, struct text *failure)
+{
+    struct piece string = {0};
+    struct text copy = {0};
+    if (!read_string(cursor, "fail", &string))
+        return false;
+    text_bytes(&copy, string.at, string.size);
+    for (char *at = copy.data; (at = strchr(at, '\\')); at += 2)
+        if (starts_with(at, "\\u0000"))
+            at[4] = '2';
+    add_decoded(failure, (struct piece){copy.data, copy.count});
+    text_close(&copy);
+    for (size_t i = 0; i < failure->count; i++)
+        if (strchr("\n\r\t", failure->data[i]))
+            failure->data[i] = ' ';
+    return true;
+}
+
 /* ---- objects whose keys are known ---- */
 
 typedef bool value_reader(struct cursor *cursor, void *context);
@@ -445,6 +484,17 @@ static bool read_program_name(struct cursor *cursor, void *context)
     return scan_is_utf8(hello->name) || syntax_error(cursor, "the name is not UTF-8, or too long");
 }
 
+/* Makes the program's own text the error, so this always returns false. */
+static bool read_failure_at_hello(struct cursor *cursor, void *context)
+{
+    struct text failure = {0};
+    (void)context;
+    if (read_failure_text(cursor, &failure))
+        refuse(cursor->error, "cannot start: %s", text_of(&failure));
+    text_close(&failure);
+    return false;
+}
+
 /* Parses the line with which the user's Raft program answers the "hello" call. */
 bool hello_answer_parse(struct program_hello *hello, const char *line, size_t size,
                         struct error *error)
@@ -457,6 +507,7 @@ bool hello_answer_parse(struct program_hello *hello, const char *line, size_t si
                                      {"election_min", .u64 = &hello->election_min_ns},
                                      {"election_max", .u64 = &hello->election_max_ns},
                                      {"heartbeat", .u64 = &hello->heartbeat_ns},
+                                     {"fail", .read = read_failure_at_hello},
                                      {0}};
     struct cursor cursor = {line, line, line + size, error};
     *hello = (struct program_hello){0};
@@ -603,24 +654,22 @@ static bool read_voter(struct cursor *cursor, void *context)
     return read_u32(cursor, "voters", &answer->voters[answer->voter_count++]);
 }
 
-/* Reads one string of the answer's "log" list, and appends it to its diagnostic lines.
- * A string that cannot be decoded, such as half of a surrogate pair, is appended as it is. */
+/* Reads one string of the answer's "log" list, and appends it to its diagnostic lines. */
 static bool read_log_line(struct cursor *cursor, void *context)
 {
     struct text *lines = &((struct program_answer *)context)->lines;
-    struct piece string;
-    if (peek_char(cursor) != '"')
-        return type_error(cursor, "log", "a string");
-    if (!read_raw_value(cursor, &string))
+    struct piece string = {0};
+    if (!read_string(cursor, "log", &string))
         return false;
-    cJSON *decoded = cJSON_ParseWithLength(string.at, string.size);
-    if (decoded)
-        text_add(lines, "%s", decoded->valuestring);
-    else
-        text_bytes(lines, strip_quotes(string).at, strip_quotes(string).size);
+    add_decoded(lines, string);
     text_bytes(lines, "", 1);
-    cJSON_Delete(decoded);
     return true;
+}
+
+static bool read_failure(struct cursor *cursor, void *context)
+{
+    struct program_answer *answer = context;
+    return read_failure_text(cursor, &answer->failure);
 }
 
 static bool read_append(struct cursor *cursor, void *context)
@@ -696,15 +745,17 @@ bool answer_parse(struct program_answer *answer, const char *line, size_t size,
         {"log", .each = read_log_line},
         {"store", .read = read_store},
         {"restore", .u32 = &answer->restores},
+        {"fail", .read = read_failure, .present = &answer->fails},
         {0}};
     struct cursor cursor = {line, line, line + size, error};
     answer->saves = answer->saves_commit = answer->appends = answer->shows_progress = false;
     answer->entry_count = answer->message_count = answer->change_count = answer->read_count = 0;
     answer->from = answer->wake = answer->compact = 0;
     answer->restores = answer->progress_count = answer->apply_count = answer->voter_count = 0;
-    answer->shows_applied = answer->shows_voters = false;
+    answer->shows_applied = answer->shows_voters = answer->fails = false;
     answer->store.size = 0;
     text_clear(&answer->lines);
+    text_clear(&answer->failure);
     state->refused = 0;
     if (!read_object_line(&cursor, keys, answer))
         return false;
@@ -731,5 +782,6 @@ void answer_close(struct program_answer *answer)
     free(answer->applies);
     free(answer->voters);
     text_close(&answer->lines);
+    text_close(&answer->failure);
     *answer = (struct program_answer){0};
 }

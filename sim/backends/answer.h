@@ -15,7 +15,7 @@ struct piece {
 /* One parsed answer of the user's program. The arrays are reused for the next answer, and their
  * elements point into the parsed line. */
 struct program_answer {
-    bool saves, saves_commit, appends;
+    bool saves, saves_commit, appends, fails;
     uint32_t restores;
     uint64_t term; /* `term` and `vote` are valid only if `saves` is set */
     uint32_t vote;
@@ -43,6 +43,7 @@ struct program_answer {
     uint32_t apply_count, voter_count;
     size_t apply_room, voter_room;
     struct text lines;      /* diagnostic log lines, each terminated by NUL */
+    struct text failure;    /* why the program cannot go on, if `fails` is set; one line */
     struct piece store;     /* the JSON value to store; empty if there is none */
     uint64_t wake, compact; /* 0 if the answer does not set them */
 };

@@ -157,6 +157,12 @@ bool child_start(struct child *child, const char *file)
     return false;
 }
 
+void child_close_input(struct child *child)
+{
+    close(child->to);
+    child->to = -1;
+}
+
 void child_last_output(const struct child *child, bool exits, struct last_output *output)
 {
     char tail[TAIL_SIZE];

@@ -22,6 +22,8 @@ bool child_start(struct child *child, const char *file);
 /* Closes the child's input, and kills the child unless it exits within a second. In a fork of the
  * process that started the child, this only closes the inherited descriptors. */
 void child_close_and_wait(struct child *child);
+/* Closes the child's input, so that a child that reads until the end of its input exits. */
+void child_close_input(struct child *child);
 /* Copies the end of the child's standard error into `output`. If `exits` is set, first waits up to
  * a second for the child to finish printing and exit. */
 void child_last_output(const struct child *child, bool exits, struct last_output *output);

@@ -23,6 +23,7 @@ enum {
     STEP_LINES_MAX = 1 << 20,   /* bytes that one step may log; further lines are dropped */
     LINE_BYTES_MAX = 256,       /* bytes per log line; raftsim prints fewer */
     MESSAGE_BYTES_MAX = 1024,   /* bytes of the message with which a library fails */
+    DESCRIPTION_BYTES = 100,    /* bytes of raftsim's own description of a program's exit */
     SAME_TIME_MAX = 100000      /* steps of one kind at one instant; more means a loop */
 };
 
@@ -108,6 +109,7 @@ struct library_node {
     struct raft_set prevote_asked; /* the nodes that it has asked in its current pre-vote */
     bool failed;
     char message[MESSAGE_BYTES_MAX]; /* see host_failure_message */
+    char without_message[DESCRIPTION_BYTES]; /* see host_failure_without_message */
     /* called with `failure_context` when the node fails; may be NULL */
     void (*on_failure)(void *context);
     void *failure_context;
@@ -1029,7 +1031,7 @@ static void issue_disk_write(struct library_node *node)
 
 /* Appends the current input to the failure message, as in "... when it received vote from node
  * 1". */
-static void add_failure_context(const struct raft_input *input, struct raft_output *output)
+static void add_failure_context(const struct raft_input *input, char *failure, size_t capacity)
 {
     static const char *const contexts[] = {[RAFT_START] = "when it started",
                                            [RAFT_TIMEOUT] = "when its timer fired",
@@ -1039,15 +1041,29 @@ static void add_failure_context(const struct raft_input *input, struct raft_outp
                                            [RAFT_TRANSFER] = "when it had to transfer leadership",
                                            [RAFT_READ] = "when a client asked to read",
                                            [RAFT_COMPACT] = NULL};
-    size_t size = strlen(output->failure), room = sizeof output->failure - size;
+    size_t size = strlen(failure), room = capacity - size;
     if (input->kind == RAFT_RECEIVE)
-        snprintf(output->failure + size, room, " when it received %s from node %u",
+        snprintf(failure + size, room, " when it received %s from node %u",
                  raft_message_name((enum raft_message_kind)input->message->kind),
                  input->message->from);
     else if (input->kind == RAFT_PROPOSE && raft_is_change(input->value))
-        snprintf(output->failure + size, room, " when it had to change the members");
+        snprintf(failure + size, room, " when it had to change the members");
     else if (contexts[input->kind])
-        snprintf(output->failure + size, room, " %s", contexts[input->kind]);
+        snprintf(failure + size, room, " %s", contexts[input->kind]);
+}
+
+void host_fail_with_message(void *sim, const char *message, const char *otherwise)
+{
+    struct library_node *node = sim;
+    host_fail_at_library_request(node, message);
+    snprintf(node->without_message, sizeof node->without_message, "%s", otherwise);
+    add_failure_context(node->input, node->without_message, sizeof node->without_message);
+}
+
+const char *host_failure_without_message(const void *sim)
+{
+    const struct library_node *node = sim;
+    return node->failed && *node->without_message ? node->without_message : NULL;
 }
 
 /* Appends the library's last line of stderr, such as a failed assertion, to the failure message.
@@ -1117,7 +1133,7 @@ static void step_node(void *self, const struct raft_input *input, struct raft_ou
     output->deadline_ns = node->deadline_ns;
     if (node->failed) {
         if (!is_looping(&node->instant))
-            add_failure_context(input, output);
+            add_failure_context(input, output->failure, sizeof output->failure);
         add_last_output(node, output);
         keep_only_log_lines(node);
         output->end = RAFT_FAILED;

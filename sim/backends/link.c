@@ -18,7 +18,7 @@ enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536, QUOTE_SIZE = 64 };
 struct lease {
     atomic_int user;        /* the pid of that raftsim process */
     atomic_bool unanswered; /* a request has no valid answer yet, so no more may be sent */
-    atomic_bool ended;      /* the program has closed its output */
+    atomic_bool ended;      /* the program has closed its output, or given its last answer */
 };
 
 /* Writes the whole request line to the program. Returns false if the program has closed its
@@ -82,7 +82,7 @@ static bool read_answer_line(const struct program_link *link, struct answer_line
             continue;
         if (size <= 0) {
             link->lease->ended = true;
-            return refuse(error, "ended without an answer");
+            return refuse(error, LINK_NO_ANSWER);
         }
         line->size += (size_t)size;
         const char *end = memchr(at, '\n', (size_t)size);
@@ -123,6 +123,13 @@ void link_mark_failed(const struct program_link *link)
 {
     if (link->lease)
         link->lease->unanswered = true;
+}
+
+void link_expect_exit(struct program_link *link)
+{
+    link_mark_failed(link);
+    link->lease->ended = true;
+    child_close_input(&link->child);
 }
 
 void link_copy_stderr_tail(const struct program_link *link, struct last_output *output)

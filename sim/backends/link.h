@@ -8,6 +8,9 @@
 #include "sim/backends/child.h"
 #include "sim/base/text.h"
 
+/* The error of a program that closes its output instead of answering. */
+#define LINK_NO_ANSWER "ended without an answer"
+
 /* The pipes to a running instance of a user's program. {0} means that none is running. */
 struct program_link {
     struct child child;
@@ -40,6 +43,9 @@ void link_report_stray_line(const struct answer_line *answer, struct error *erro
 void link_copy_stderr_tail(const struct program_link *link, struct last_output *output);
 /* Marks the process as unusable after an invalid answer, so that the next run starts a new one. */
 void link_mark_failed(const struct program_link *link);
+/* Call this after the program's last answer. Closes its input, and lets link_copy_stderr_tail wait
+ * for it to exit, because it may still print a stack trace. The next run starts a new process. */
+void link_expect_exit(struct program_link *link);
 void link_end(struct program_link *link);
 
 /* ---- building JSON requests without printf, which would dominate the run time ---- */

@@ -141,8 +141,6 @@ static void carry_out_answer(struct node *node)
     update_applied(node, answer);
     node->state.voters = !answer->shows_voters ? NULL : answer->voters ? answer->voters : &nobody;
     node->state.voter_count = answer->voter_count;
-    for (size_t at = 0; at < answer->lines.count; at += strlen(answer->lines.data + at) + 1)
-        node->host->log(node->sim, answer->lines.data + at);
     if (answer->store.size > 0) {
         node->host->store(node->sim, answer->store.at, answer->store.size);
         node->host->store(node->sim, ",", 1);
@@ -167,6 +165,20 @@ static void carry_out_answer(struct node *node)
         node->host->wake(node->sim, answer->wake);
 }
 
+/* An answer with "fail" counts only for its log lines, since its step may be half done. */
+static void handle_answer(struct node *node)
+{
+    const struct program_answer *answer = &node->program->answer;
+    for (size_t at = 0; at < answer->lines.count; at += strlen(answer->lines.data + at) + 1)
+        node->host->log(node->sim, answer->lines.data + at);
+    if (!answer->fails) {
+        carry_out_answer(node);
+        return;
+    }
+    link_expect_exit(link_of(node));
+    host_fail_with_message(node->sim, text_of(&answer->failure), LINK_NO_ANSWER);
+}
+
 /* Finishes the JSON request and sends it to the user's program. Then performs the writes and sends
  * that the answer asks for. Marks the node as failed if there is no valid answer. */
 static void send_request_and_handle_answer(struct node *node)
@@ -178,7 +190,7 @@ static void send_request_and_handle_answer(struct node *node)
     if (ask_program(program, link_of(node))) {
         if (answer_parse(&program->answer, program->line.bytes, program->line.size, &node->state,
                          &program->error)) {
-            carry_out_answer(node);
+            handle_answer(node);
             return;
         }
         link_report_stray_line(&program->line, &program->error);

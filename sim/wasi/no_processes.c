@@ -86,6 +86,12 @@ const char *host_failure_message(const void *sim)
     return NULL;
 }
 
+const char *host_failure_without_message(const void *sim)
+{
+    (void)sim;
+    return NULL;
+}
+
 void guard_try_run_in_fork(void (*run)(void *context), void *context)
 {
     (void)run, (void)context;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/backends/host.h"
+#include "sim/backends/link.h"
 #include "sim/base/paths.h"
 #include "sim/base/suggest.h"
 #include "sim/observe/run/expectation.h"
@@ -101,6 +102,19 @@ static const char *crash_description(const struct judge *judge)
     return str("%.*s", judge->what_to - judge->what_from, judge->detail + judge->what_from);
 }
 
+/* Keeps the flags valid that a program was given before it learned to answer "fail". They must not
+ * become wider: a flag for an exit without a message does not cover an exception or a panic. */
+static void name_exit_of_program(struct run_cause *cause, const struct run *run)
+{
+    const struct node_state *node = run->cluster->nodes[raft_set_next(&cause->judge->nodes, 0)];
+    const char *description = node->backend.build ? host_failure_without_message(node->raft) : NULL;
+    if (!description)
+        return;
+    const char *message = message_of_program(run->last_output.text);
+    cause->exit_type = *message ? FAILED_MESSAGE : FAILED_CRASH;
+    cause->exit_name = str_escaped(message_without_numbers(*message ? message : description));
+}
+
 static void add_violation(struct run_causes *causes, const struct run *run,
                           const struct judge *judge)
 {
@@ -113,6 +127,7 @@ static void add_violation(struct run_causes *causes, const struct run *run,
         cause.name =
             str_escaped(message_without_numbers(*message ? message : crash_description(judge)));
         cause.kind = SUITE_LIBRARY;
+        name_exit_of_program(&cause, run);
     }
     add(causes, cause);
 }
@@ -330,6 +345,23 @@ struct suite_accepted *suite_find_acceptance(const struct suite *suite,
             return &suite->acceptances[i];
     }
     return NULL;
+}
+
+struct suite_accepted *suite_find_acceptance_of_cause(const struct suite *suite,
+                                                      const struct suite_case *one,
+                                                      const struct run_cause *cause)
+{
+    struct suite_accepted *own = suite_find_acceptance(suite, one, cause->type, cause->name);
+    if (own || !cause->exit_name)
+        return own;
+    return suite_find_acceptance(suite, one, cause->exit_type, cause->exit_name);
+}
+
+const char *suite_warn_of_wide_acceptance(const char *argument)
+{
+    return IF(strstr(argument, ":" CRASH_PREFIX LINK_NO_ANSWER),
+              "That flag may hide other bugs, because it accepts exits for different reasons. If "
+              "your program answers \"fail\", remove the flag to get one for each reason.");
 }
 
 /* The checks of the swarm vary with the seed, so any metric may be one. */

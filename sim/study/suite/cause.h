@@ -13,6 +13,10 @@ struct run_cause {
     bool loses;                             /* committed data */
     const struct judge *judge;              /* of a rule, message or crash */
     const struct expectation_result *check; /* the check that shows it, or NULL */
+    /* If a program answered "fail": the cause that its exit would have been without that answer.
+     * A flag for that cause accepts this one too. Otherwise the name is NULL. */
+    enum failure_cause exit_type;
+    const char *exit_name;
 };
 
 /* Belongs to the string scope, and points into the run. */
@@ -38,5 +42,11 @@ bool suite_accept(struct suite *suite, const char *argument, struct error *error
 struct suite_accepted *suite_find_acceptance(const struct suite *suite,
                                              const struct suite_case *one, enum failure_cause type,
                                              const char *name);
+/* The same for a cause of a run, which a wider flag may cover too. Its own flag comes first. */
+struct suite_accepted *suite_find_acceptance_of_cause(const struct suite *suite,
+                                                      const struct suite_case *one,
+                                                      const struct run_cause *cause);
+/* Returns a warning if the argument of --accept covers unrelated exits of a program, or "". */
+const char *suite_warn_of_wide_acceptance(const char *argument);
 
 #endif

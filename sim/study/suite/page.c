@@ -5,6 +5,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/grid.h"
 #include "sim/study/suite/blocks.h"
+#include "sim/study/suite/cause.h"
 #include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/smallest.h"
@@ -89,6 +90,7 @@ static void print_accepted(const struct suite *suite, bool brief, struct doc *do
             continue;
         const struct suite_case *one = suite_case_of(suite, known->job);
         DOC_SAY(doc, suite_describe_acceptance(known), .label = "ACCEPTED", .indent = 11);
+        DOC_SAY(doc, suite_warn_of_wide_acceptance(known->argument), .indent = 11);
         suite_command_line("again", suite_seed_command(suite, one, suite_seed_of(one, known->job)),
                            doc);
     }

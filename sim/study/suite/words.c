@@ -186,6 +186,8 @@ struct strs suite_describe_accepted(const struct suite *suite)
         strs_add(&sentences, IF(accepted->runs, "The accepted %s %s.",
                                 invariant_find(accepted->argument) ? "rule" : "cause",
                                 suite_describe_acceptance(accepted)));
+        if (accepted->runs)
+            strs_add(&sentences, suite_warn_of_wide_acceptance(accepted->argument));
     }
     strs_add(&sentences, suite_describe_unused_acceptances(suite));
     return sentences;
