@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 """Runs PySyncObj in raftsim, with raftsim's clock, transport, disk and random numbers.
 
-    apt-get install python3-pysyncobj
-    raftsim run leader-crash --backend ./pysyncobj_node.py
+    apt-get install python3-pysyncobj && raftsim run leader-crash --backend ./pysyncobj_node.py
 
 PySyncObj (0.3.11 to 0.3.14) stores neither term nor vote, so a node that restarts votes again in an old term.
 The safety rules report this at the first vote. With PYSYNCOBJ_SAVES=1 this adapter stores term and vote
@@ -14,6 +13,7 @@ import os
 import pickle
 import random
 import sys
+import traceback
 from typing import Any
 
 from pysyncobj import SyncObj, SyncObjConf, syncobj  # type: ignore
@@ -157,6 +157,14 @@ class Node:
                 "entries": len(message.get("entries", [])), "body": base64.b64encode(pickle.dumps(message)).decode()}
 
 
+def answer_failure(error: BaseException) -> None:
+    """Tells raftsim why the program ends. The place tells two assertions without a message apart."""
+    what = "".join(traceback.format_exception_only(type(error), error)).strip()
+    place = traceback.extract_tb(error.__traceback__)[-1]
+    file = place.filename.split("/")[-1]
+    print(json.dumps({"fail": f"{what:.240} ({file}, line {place.lineno}, in {place.name})"}), flush=True)
+
+
 clock = Clock()
 syncobj.monotonicTime = clock
 syncobj.createPoller = lambda _: Idle()
@@ -168,6 +176,11 @@ for line in sys.stdin:
         continue
     clock.now_ns = question["now"]
     random.seed(question["random"])
-    if question["call"] == "start":
-        nodes[question["node"]] = Node(question)
-    print(json.dumps(nodes[question["node"]].handle_call(question)), flush=True)
+    try:
+        if question["call"] == "start":
+            nodes[question["node"]] = Node(question)
+        reply = nodes[question["node"]].handle_call(question)
+    except BaseException as failure:  # includes sys.exit
+        answer_failure(failure)
+        raise
+    print(json.dumps(reply), flush=True)

@@ -9,6 +9,7 @@
 package bubble
 
 import (
+	"os"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -35,8 +36,9 @@ type Node interface {
 type Open func(start *raftsim.Call, answer *raftsim.Answer) Node
 
 // Main serves raftsim as raftsim.Main does, but runs each node in its own synctest bubble. Nodes are
-// created with open; library.Open is ignored.
+// created with open; library.Open is ignored. A panic in any goroutine is answered with "fail".
 func Main(library raftsim.Library, open Open) {
+	onFatalPanic(func(value any) { raftsim.AnswerPanic(os.Stdout, value) })
 	raftsim.Main(wrapInBubbles(library, open))
 }
 

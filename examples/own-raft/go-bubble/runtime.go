@@ -20,3 +20,8 @@ func advance(ns int64, seed uint64)
 //
 //go:linkname nextTimer
 func nextTimer() (ns int64, ok bool)
+
+// onFatalPanic makes a goroutine call handler when its panic is about to end the program.
+//
+//go:linkname onFatalPanic
+func onFatalPanic(handler func(value any))

@@ -50,8 +50,10 @@ type Node interface {
 	Step(call *Call, answer *Answer)
 }
 
-// Main serves raftsim on standard input and output, and exits when the input ends.
+// Main serves raftsim on standard input and output, and exits when the input ends. If Open or Step
+// panics, it gives raftsim the panic's text and place, and exits.
 func Main(library Library) {
+	defer exitAfterPanic()
 	if err := Serve(library, os.Stdin, os.Stdout); err != nil {
 		fmt.Fprintf(os.Stderr, "%s: %v\n", library.Name, err)
 		os.Exit(1)

@@ -1,15 +1,15 @@
 // A complete Raft for raftsim, to copy and change. It answers each line of JSON with one line.
-//
-//	go build -o minimal-go main.go
-//	raftsim run leader-crash --backend ./minimal-go
-//
 // It follows figure 2 of the Raft paper. It has no pre-votes, snapshots or membership changes.
+//
+//	go build -o minimal-go main.go && raftsim run leader-crash --backend ./minimal-go
 package main
 
 import (
-	"bufio"
 	"encoding/json"
+	"fmt"
 	"os"
+	"path"
+	"runtime"
 	"sort"
 )
 
@@ -301,16 +301,29 @@ func (n *node) handleCall(c *call) *answer {
 	return &n.out
 }
 
+// answerPanic, when deferred, tells raftsim why the program ends. The place tells two panics with
+// the same text apart.
+func answerPanic(out *json.Encoder) {
+	value := recover()
+	if value == nil {
+		return
+	}
+	_, file, line, _ := runtime.Caller(1)
+	for skip := 2; path.Base(path.Dir(file)) == "runtime"; skip++ {
+		_, file, line, _ = runtime.Caller(skip)
+	}
+	why := fmt.Sprintf("panic: %.240s (%s:%d)", fmt.Sprint(value), path.Base(file), line)
+	_ = out.Encode(map[string]string{"fail": why})
+	panic(value) // prints the stack trace
+}
+
 func main() {
 	nodes := map[int]*node{}
-	in, out := bufio.NewReader(os.Stdin), json.NewEncoder(os.Stdout)
-	for {
-		line, err := in.ReadBytes('\n')
-		if err != nil { // the end of the input
-			return
-		}
+	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	defer answerPanic(out)
+	for in.More() {
 		var c call
-		if err := json.Unmarshal(line, &c); err != nil {
+		if err := in.Decode(&c); err != nil {
 			panic(err)
 		}
 		var reply any = map[string]any{"version": 1, "name": "minimal-go"}
