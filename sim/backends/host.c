@@ -108,7 +108,7 @@ struct library_node {
     struct campaign_request campaign_request;
     struct raft_set prevote_asked; /* the nodes that it has asked in its current pre-vote */
     bool failed;
-    char message[MESSAGE_BYTES_MAX]; /* see host_failure_message */
+    char message[MESSAGE_BYTES_MAX];         /* see host_failure_message */
     char without_message[DESCRIPTION_BYTES]; /* see host_failure_without_message */
     /* called with `failure_context` when the node fails; may be NULL */
     void (*on_failure)(void *context);
@@ -311,6 +311,15 @@ static void mark_quoted_text(struct raft_output *output, size_t from)
     output->own_from = (uint8_t)min_u64(from, output->own_to);
 }
 
+/* Returns how many bytes of the text fit in `room`, without splitting a UTF-8 character. */
+static int length_that_fits(const struct text *text, size_t room)
+{
+    size_t size = min_u64(text->count, room);
+    while (size > 0 && (text->data[size] & 0xc0) == 0x80)
+        size--;
+    return (int)size;
+}
+
 /* Implements the `fail` callback, with which a library reports its own fatal error. The failure
  * message quotes `why`. */
 static void host_fail_at_library_request(void *sim, const char *why)
@@ -322,7 +331,8 @@ static void host_fail_at_library_request(void *sim, const char *why)
     struct text shown = {0};
     snprintf(node->message, sizeof node->message, "%s", why);
     text_escape_lines(&shown, node->message);
-    fail_node(node, "%s%s", gave_up, text_of(&shown));
+    int size = length_that_fits(&shown, sizeof node->output->failure - sizeof gave_up);
+    fail_node(node, "%s%.*s", gave_up, size, text_of(&shown));
     mark_quoted_text(node->output, strlen(gave_up));
     text_close(&shown);
 }
@@ -1079,11 +1089,9 @@ static void add_last_output(const struct library_node *node, struct raft_output 
     size_t quote = text.count - 1;
     text_escape(&text, line);
     text_add(&text, "\"");
-    size_t size = min_u64(text.count, sizeof output->failure - 1);
-    while (size > 0 && (text.data[size] & 0xc0) == 0x80) /* do not split a UTF-8 character */
-        size--;
-    snprintf(output->failure, sizeof output->failure, "%.*s", (int)size, text.data);
-    if (quote < size) {
+    int size = length_that_fits(&text, sizeof output->failure - 1);
+    snprintf(output->failure, sizeof output->failure, "%.*s", size, text.data);
+    if (quote < (size_t)size) {
         mark_quoted_text(output, quote);
         output->output_from = (uint8_t)before;
     }

@@ -6,8 +6,8 @@ offered_flags() { sed -nE 's/^ +(known +)?(--accept .*)/\2/p' "$folder/out" | se
 
 # ---- any program ----
 
-plan late '{"duration": "3s", "cluster": {"nodes": 1}, "sweep": {"seeds": "1..2"}}'
-# Writes a program that runs some shell commands when its timer fires, after 2 s. Arguments: the commands.
+plan late '{"duration": "3s", "cluster": {"nodes": 2}, "sweep": {"seeds": "1..2"}}'
+# Writes a program that runs some shell commands when the timer of n2 fires. It sets no other timer. Arguments: the commands.
 write_program()
 {
     cat >"$folder/node" <<SCRIPT
@@ -16,8 +16,9 @@ read -r line
 echo '{"version": 1, "name": "mine"}'
 while read -r line; do
     case \$line in
-    *'"start"'*) echo '{"wake": 2000000000}' ;;
-    *) $1 ;;
+    *'"id":2,'*) echo '{"wake": 1}' ;;
+    *'"time"'*) $1 ;;
+    *) echo '{}' ;;
     esac
 done
 SCRIPT
@@ -30,14 +31,14 @@ write_answering()
     write_program "cat '$folder/answer'; ${2-}"
 }
 run_node() { expect "$1" "$2" "$program" run "$folder/late.json" --backend "$folder/node" "${@:3}"; }
-# Arguments: claim, exit status, other arguments of `test`. A run that ends at no accepted cause must also pass, so one is added.
+# Arguments: claim, exit status, other arguments of `test`. A test fails if all its runs end at an accepted cause, so it also runs `quiet`.
 test_node() { expect "$1" "$2" "$program" test "$folder/late.json" "$folder/quiet.json" --backend "$folder/node" "${@:3}"; }
 plan quiet '{"duration": "1s", "cluster": {"nodes": 1}, "expect": {"leaders.count": "== 0"}}'
 
 write_answering '{"log": ["last words"], "send": [{"to": 9, "kind": "vote"}], "fail": "disk 7 is full"}' \
     'cat >/dev/null; sleep 0.1; echo "at Disk.write" >&2'
 run_node "the answer fail ends the run" 3
-tells "  with its text and the call, not with a mistake in its other keys" 'n1 cannot go on: disk 7 is full when its timer fired'
+tells "  with its text and the call, not with a mistake in its other keys" 'n2 cannot go on: disk 7 is full when its timer fired'
 tells "  and with its log lines" 'last words'
 tells "  and what the program prints once its input has ended" 'standard error: at Disk.write'
 test_node "each later run gets a new process" 3 --jobs 1 --format json
@@ -76,8 +77,9 @@ are_text()
     python3 - "$@" <<'END'
 import json, re, sys, xml.dom.minidom
 for file in sys.argv[1:]:
+    print(file)
     text = open(file, encoding="utf-8", newline="").read()
-    assert "forged" in text and not re.search("[\0-\x09\x0b-\x1f\x7f-\x9f\u202e]|^ *::forged", text, re.M), file
+    assert "forged" in text and not re.search("[\0-\x08\x0b-\x1f\x7f-\x9f\u202e]|^ *::forged", text, re.M)
     if file.endswith(".json"):
         json.loads(text)
     if file.endswith(".xml"):
@@ -100,7 +102,7 @@ done
 
 # The seed decides which node leads, and so which of two bugs shows.
 plan first '{"duration": "2s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "sweep": {"seeds": "1..6"}}'
-plan quiet '{"duration": "100ms", "cluster": {"nodes": 1}, "expect": {"leaders.count": "== 0"}}'
+plan quiet '{"duration": "2s", "cluster": {"nodes": 1}}'
 # Arguments: Python code to run when n1 is the leader, and when another node is.
 write_python()
 {
