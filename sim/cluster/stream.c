@@ -21,6 +21,7 @@ void stream_open(struct stream *stream)
     stream->blamed.node = 0;
     stream->user_line_count = stream->user_lines_unbroken = 0;
     stream->damage_count = stream->accepted_count = 0;
+    stream->steps.observe = NULL;
     clear_group(&stream->first);
     memset(stream->fates, 0, sizeof stream->fates);
     trace_hash_open(&stream->hash);
@@ -103,6 +104,13 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
     const uint32_t position = group->count++;
     group->subscriptions[position] = subscription;
     subscribe_slot_to_kinds(group, position, kinds, messages);
+}
+
+void cluster_subscribe_to_steps(const struct cluster_state *cluster,
+                                struct step_subscription subscription)
+{
+    must(!cluster->stream->steps.observe);
+    cluster->stream->steps = subscription;
 }
 
 static bool is_data_loss_rule(const char *rule)

@@ -52,6 +52,15 @@ struct subscription {
     uint64_t messages;
 };
 
+/* A callback for each step of a simulated node, after the records of its changes of state and
+ * before its output is carried out. No record shows a message until it leaves, which may be much
+ * later. */
+struct step_subscription {
+    void (*observe)(void *state, uint32_t id, const struct raft_input *input,
+                    const struct raft_output *output);
+    void *state;
+};
+
 /* An audience is the set of subscribers to one kind of trace event. Events about messages, which
  * come first in enum record_kind, have a separate audience for each message kind. */
 enum {
@@ -89,6 +98,7 @@ struct stream {
      * record kind]. */
     uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
     struct unanswered unanswered; /* for sim/observe/judge/stall.h */
+    struct step_subscription steps;
     struct subscription_group first;
     struct judge judge; /* the run's first violation, if judge.broken is set */
     /* The call and answer of a user's elector that are blamed for the run's first violation. */
@@ -135,6 +145,9 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
  * Observers are called in the order in which they subscribed, and their number is unlimited. */
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription);
+/* Subscribes an observer to the steps of all nodes. A run has at most one. */
+void cluster_subscribe_to_steps(const struct cluster_state *cluster,
+                                struct step_subscription subscription);
 /* Reports a broken invariant. The run ends after this event, unless the scenario accepts the rule
  * or continues after it. `a` and `b` are the nodes involved, or 0. Use cluster_break. */
 void cluster_store_violation(const struct cluster_state *cluster, const char *rule, uint32_t a,

@@ -7,23 +7,6 @@
 #include "sim/observe/run/account.h"
 #include "sim/scenario/epochs.h"
 
-static bool runs_only_user_library(const struct scenario *scenario)
-{
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (!scenario->nodes[id].backend.build)
-            return false;
-    return true;
-}
-
-bool run_failed_to_elect(const struct run *run)
-{
-    if (run->liveness_absent && !run->liveness.partition)
-        return run->verdict != VERDICT_PASS;
-    return runs_only_user_library(run->scenario) && run->verdict != VERDICT_PASS &&
-           !run->cluster->stream->judge.broken && !health_of(run->cluster)->serving &&
-           health_quorum_is_connected(run->cluster);
-}
-
 bool run_shows_library_bug(const struct run *run)
 {
     /* Raft promises no safety if a disk loses what was durable, nor does a lease if clocks jump. */
@@ -74,14 +57,6 @@ static const char *voters_text(const struct standstill *standstill, uint32_t id)
 
 /* ---- one request ---- */
 
-/* Returns a positive number if the voter's log is newer than the candidate's, and 0 if equal. */
-static int compare_logs(const struct node_facts *voter, uint64_t last, uint64_t last_term)
-{
-    if (voter->last_term != last_term)
-        return voter->last_term > last_term ? 1 : -1;
-    return voter->last > last ? 1 : voter->last < last ? -1 : 0;
-}
-
 static const char *leader_text(const struct standstill *standstill,
                                const struct vote_request *request)
 {
@@ -89,30 +64,24 @@ static const char *leader_text(const struct standstill *standstill,
     if (voter->role == RAFT_LEADER)
         return "it was the leader";
     return IF(voter->leader, "it still followed %s, %s", name(standstill, voter->leader),
-              voter->heard == voter->leader
-                  ? str("last heard %s earlier", str_span(request->delivered_ns - voter->heard_ns))
+              request->leader_silent_ns != NS_MAX
+                  ? str("last heard %s earlier", str_span(request->leader_silent_ns))
                   : "never heard");
 }
 
-/* Returns what in the voter's state requires a rejection by Raft's rules, or "". */
-static const char *grounds_text(const struct standstill *standstill, uint32_t candidate,
-                                const struct vote_round *round, uint32_t id)
+/* Returns the grounds in the voter's term, vote and log, or "". */
+static const char *grounds_text(const struct standstill *standstill,
+                                const struct vote_request *request,
+                                const struct request_findings *found, uint32_t id)
 {
-    const struct vote_request *request = &round->requests[id];
     const struct node_facts *voter = &request->after;
-    bool is_ahead = request->before.term > round->term ||
-                    (round->prevote && request->before.term == round->term);
-    bool has_voted =
-        !round->prevote && voter->term == round->term && voter->vote && voter->vote != candidate;
-    bool is_old =
-        voter->vote_term && voter->vote_term < voter->term && voter->vote != voter->leader;
     return strs_and(
-        STRS(IF(is_ahead, "it was in %s", term_text(standstill, request->before.term)),
-             IF(has_voted, "it %s for %s%s", is_old ? "still held its vote" : "had voted",
+        STRS(IF(found->is_ahead, "it was in %s", term_text(standstill, request->before.term)),
+             IF(found->has_voted, "it %s for %s%s",
+                found->vote_is_old ? "still held its vote" : "had voted",
                 voter->vote == id ? "itself" : name(standstill, voter->vote),
-                IF(is_old, " from %s", term_text(standstill, voter->vote_term))),
-             IF(compare_logs(&request->before, round->last, round->last_term) > 0,
-                "its log was newer")));
+                IF(found->vote_is_old, " from %s", term_text(standstill, voter->vote_term))),
+             IF(found->has_newer_log, "its log was newer")));
 }
 
 /* Describes a voter that did not grant the vote. */
@@ -120,15 +89,14 @@ static const char *voter_text(const struct standstill *standstill, uint32_t cand
                               const struct vote_round *round, uint32_t id)
 {
     const struct vote_request *request = &round->requests[id];
+    const struct request_findings found = judge_request(standstill, candidate, round, id);
     const struct node_facts *voter = &request->after;
-    const char *grounds = grounds_text(standstill, candidate, round, id);
     const char *others = JOIN(
         ", and ", leader_text(standstill, request),
         IF(request->is_stranger, "it did not count %s as a voter", name(standstill, candidate)),
-        IF(!round->prevote && voter->term < round->term, "it stayed in %s",
-           term_text(standstill, voter->term)));
-    if (*grounds)
-        return str(" (%s)", JOIN(", and ", grounds, others));
+        IF(found.stays_in_old_term, "it stayed in %s", term_text(standstill, voter->term)));
+    if (!found.groundless)
+        return str(" (%s)", JOIN(", and ", grounds_text(standstill, request, &found, id), others));
     bool is_free = !voter->vote || voter->term < round->term;
     return str(", although its log was %s and it %s%s",
                compare_logs(&request->before, round->last, round->last_term) ? "older" : "equal",
@@ -141,18 +109,61 @@ static const char *voter_text(const struct standstill *standstill, uint32_t cand
 
 /* Returns what is remarkable about the term of a reply, or "". */
 static const char *reply_term_text(const struct standstill *standstill, uint32_t candidate,
-                                   const struct vote_request *request)
+                                   const struct vote_request *request,
+                                   const struct request_findings *found)
 {
-    const struct node_facts *now = &standstill->nodes[candidate].facts;
     const char *term = term_text(standstill, request->reply_term);
-    if (!request->rejected)
-        return IF(request->reply_term != request->term, " with %s in reply to %s", term,
-                  term_text(standstill, request->term));
-    if (request->reply_term < request->after.term && request->term < request->after.term)
+    if (found->grants_other_term)
+        return str(" with %s in reply to %s", term, term_text(standstill, request->term));
+    if (found->hides_term)
         return str(", but replied with %s instead of its own", term);
-    return IF(request->stage == ASKING_COMPLETE && request->reply_term > now->term &&
-                  request->reply_term == request->after.term,
-              " and replied with %s, which %s did not adopt", term, name(standstill, candidate));
+    return IF(found->term_not_adopted, " and replied with %s, which %s did not adopt", term,
+              name(standstill, candidate));
+}
+
+static const char *loss_text(const struct vote_request *request)
+{
+    return record_detail_name(&(struct record){.kind = RECORD_LOST, .detail = request->loss});
+}
+
+/* Describes a request that has not reached the voter. */
+static const char *undelivered_text(const struct standstill *standstill, uint32_t candidate,
+                                    const struct vote_round *round, uint32_t id)
+{
+    const struct vote_request *request = &round->requests[id];
+    const struct request_findings found = judge_request(standstill, candidate, round, id);
+    const char *sender = name(standstill, candidate);
+    if (found.not_asked)
+        return "got no request, as none was sent";
+    if (request->stage == ASKING_UNSENT)
+        return str("got no request while %s was waiting for its disk", sender);
+    if (found.waits_for_disk)
+        return str("got no request yet, as it was still waiting for %s's disk", sender);
+    if (request->crashed)
+        return str("never got the request (%s crashed before it left)", sender);
+    if (request->stage == ASKING_HELD)
+        return str("got no request yet, as it had not left %s", sender);
+    if (!standstill->nodes[id].facts.up)
+        return "could not answer (down)";
+    return request->lost ? str("never got the request (%s)", loss_text(request))
+                         : "did not get it in time";
+}
+
+/* Returns why a grant did not count, or "". */
+static const char *grant_text(const struct standstill *standstill, uint32_t candidate,
+                              const struct vote_request *request,
+                              const struct request_findings *found)
+{
+    if (found->waits_for_disk)
+        return ", but the reply was still waiting for its disk";
+    if (request->crashed)
+        return ", but crashed before the reply left";
+    if (request->lost)
+        return str(", but the reply was lost (%s)", loss_text(request));
+    if (request->stage < ASKING_COMPLETE)
+        return ", but the reply had not arrived";
+    return IF(request->late, ", but only after %s had left that round",
+              name(standstill, candidate));
 }
 
 /* Returns the words that follow the voter's name. */
@@ -160,38 +171,25 @@ static const char *request_text(const struct standstill *standstill, uint32_t ca
                                 const struct vote_round *round, uint32_t id)
 {
     const struct vote_request *request = &round->requests[id];
-    const char *loss =
-        IF(request->lost, "%s",
-           record_detail_name(&(struct record){.kind = RECORD_LOST, .detail = request->loss}));
-    if (request->stage == ASKING_UNSENT)
-        return "got no request, as none was sent";
-    if (request->stage == ASKING_SENT && !standstill->nodes[id].facts.up)
-        return "could not answer (down)";
-    if (request->stage == ASKING_SENT)
-        return request->lost ? str("never got the request (%s)", loss) : "did not get it in time";
+    const struct request_findings found = judge_request(standstill, candidate, round, id);
+    const char *term = reply_term_text(standstill, candidate, request, &found);
+    const char *wait = IF(disk_wait_matters(standstill, request->reply_disk_ns),
+                          " (the reply waited %s for its disk)", str_span(request->reply_disk_ns));
+    if (request->stage < ASKING_DELIVERED)
+        return undelivered_text(standstill, candidate, round, id);
+    if (request->stage == ASKING_DELIVERED && request->crashed)
+        return "crashed before it answered";
     if (request->stage == ASKING_DELIVERED)
-        return str("never answered%s", voter_text(standstill, candidate, round, id));
+        return found.waits_for_disk
+                   ? "had not answered, and was still waiting for its disk"
+                   : str("never answered%s", voter_text(standstill, candidate, round, id));
     if (request->rejected)
-        return str("refused%s%s", voter_text(standstill, candidate, round, id),
-                   reply_term_text(standstill, candidate, request));
-    return str("granted it%s%s", reply_term_text(standstill, candidate, request),
-               request->lost                      ? str(", but the reply was lost (%s)", loss)
-               : request->stage < ASKING_COMPLETE ? ", but the reply had not arrived"
-               : request->late
-                   ? str(", but only after %s had left that round", name(standstill, candidate))
-                   : "");
+        return str("refused%s%s%s%s", voter_text(standstill, candidate, round, id), term, wait,
+                   IF(found.waits_for_disk, ", in a reply that was still waiting for its disk"));
+    return str("granted it%s%s%s", term, grant_text(standstill, candidate, request, &found), wait);
 }
 
 /* ---- one round ---- */
-
-/* Returns the latest round whose requests have had time to be answered. */
-static const struct vote_round *settled_round(const struct standstill *standstill, uint32_t id)
-{
-    const struct standstill_node *node = &standstill->nodes[id];
-    bool is_recent =
-        node->round.at_ns + standstill->run->cluster->shortest_timeout_ns > standstill->at_ns;
-    return is_recent && node->previous.begun && !node->round.won ? &node->previous : &node->round;
-}
 
 /* Voters with the same outcome share a clause. */
 static const char *requests_text(const struct standstill *standstill, uint32_t candidate,
@@ -200,8 +198,8 @@ static const char *requests_text(const struct standstill *standstill, uint32_t c
     struct strs outcomes = {0}, clauses = {0};
     struct raft_set *groups = NULL;
     for (uint32_t id = 1; id <= standstill->node_count; id++) {
-        if (id == candidate || (round->requests[id].stage == ASKING_UNSENT &&
-                                !members_vote(&standstill->nodes[candidate].members, id)))
+        if (id == candidate ||
+            (round->requests[id].stage == ASKING_UNSENT && !members_vote(&round->members, id)))
             continue;
         const char *outcome = request_text(standstill, candidate, round, id);
         size_t at = 0;
@@ -221,28 +219,25 @@ static const char *requests_text(const struct standstill *standstill, uint32_t c
 
 static const char *round_text(const struct standstill *standstill, uint32_t candidate)
 {
-    const struct vote_round *round = settled_round(standstill, candidate);
-    struct raft_set votes = {{0}};
+    const struct vote_round *round = failed_round(standstill, candidate);
     const char *claim = "";
-    if (!round->begun || round->won)
+    if (!round)
         return "";
-    raft_set_add(&votes, candidate);
     for (uint32_t id = 1; id <= standstill->node_count; id++) {
-        const struct vote_request *request = &round->requests[id];
-        if (request->stage == ASKING_COMPLETE && !request->rejected && !request->late)
-            raft_set_add(&votes, id);
-        if (request->stage != ASKING_UNSENT && request->index && request->index != round->last)
-            claim = str(", claiming last entry %" PRIu64, request->index);
-        if (request->stage != ASKING_UNSENT && !round->prevote && request->term != round->term)
-            claim = str(", but sent %s", term_text(standstill, request->term));
+        const struct request_findings found = judge_request(standstill, candidate, round, id);
+        if (found.wrong_index)
+            claim = str(", claiming last entry %" PRIu64, round->requests[id].index);
+        if (found.wrong_term)
+            claim = str(", but sent %s", term_text(standstill, round->requests[id].term));
     }
-    bool has_quorum = members_quorum(&standstill->nodes[candidate].members, &votes);
     return SENTENCES(
         str("It asked for %s %s%s%s: %s.", round->prevote ? "pre-votes for" : "votes in",
             term_text(standstill, round->term), claim,
             IF(round->repeats, ", and repeated %s", str_counted(round->repeats, "request")),
             requests_text(standstill, candidate, round)),
-        IF(has_quorum, "With its own vote that is a quorum, but it did not %s.",
+        IF(disk_wait_matters(standstill, round->disk_ns), "The requests waited %s for its disk.",
+           str_span(round->disk_ns)),
+        IF(round_ignored_quorum(round), "With its own vote that is a quorum, but it did not %s.",
            round->prevote ? "start the election" : "become leader"));
 }
 
@@ -266,47 +261,66 @@ static const char *pace_text(const struct standstill_node *node)
 static const char *campaigns_text(const struct standstill *standstill, uint32_t id)
 {
     const struct standstill_node *node = &standstill->nodes[id];
-    const struct raft_options *options = &standstill->run->scenario->nodes[id].options;
     uint64_t last_ns =
         node->timeouts ? node->timeout_ns[(node->timeouts - 1) % STANDSTILL_CAMPAIGNS] : 0;
-    uint64_t overdue_ns = last_ns + 2 * raft_longest_wait(options) * timer_unit_ns(options);
-    bool has_stopped = overdue_ns < standstill->at_ns && node->facts.role != RAFT_LEADER;
+    bool is_overdue = campaign_is_overdue(standstill, id);
     const char *campaigns =
         node->timeouts
             ? JOIN(", ", str("It campaigned %s", str_times(node->timeouts)),
-                   has_stopped ? str("but not since %s", str_at(last_ns)) : pace_text(node),
-                   IF(node->wins, "and won %s", str_times(node->wins)))
+                   is_overdue ? str("but not since %s", str_at(last_ns)) : pace_text(node),
+                   IF(node->wins, "and won %s (last at %s)", str_times(node->wins),
+                      str_at(node->elected_ns)))
             : IF(node->facts.role != RAFT_LEADER, "It did not campaign");
     return SENTENCES(
-        IF(*campaigns, "%s.", campaigns), IF(!node->facts.has_timer, "It has no timer running."),
-        IF(has_stopped && node->postponed, "It restarted its timer %s on refusing a vote.",
+        IF(*campaigns, "%s.", campaigns),
+        IF(is_overdue && (!node->timeouts || node->restart_ns > last_ns),
+           "It has followed no leader and granted no vote since %s.", str_at(node->restart_ns)),
+        IF(node->facts.runs && !node->facts.has_timer, "It has no timer running."),
+        IF(is_overdue && node->postponed, "It restarted its timer %s on refusing a vote.",
            str_times(node->postponed)));
+}
+
+static const char *held_text(const struct standstill_node *node, const struct step_message *message)
+{
+    return IF(message->label.wait > node->facts.durable,
+              " (that message is still waiting for its disk)");
+}
+
+/* Describes the node's latest reply to a leader that is still in office. */
+static const char *append_reply_text(const struct standstill *standstill, uint32_t id)
+{
+    const struct standstill_node *node = &standstill->nodes[id];
+    const struct raft_message *reply = &node->append_reply.label;
+    if (reply->to != node->heartbeat.peer ||
+        node->append_reply.at_ns < standstill->nodes[reply->to].elected_ns)
+        return node->ticket > node->facts.durable ? "is waiting for its disk"
+                                                  : "answered no append";
+    return str("%s%s",
+               reply->reject ? "rejected its last append"
+                             : str("acknowledged entry %" PRIu64 " in %s", reply->index,
+                                   term_text(standstill, reply->term)),
+               held_text(node, &node->append_reply));
 }
 
 /* Describes replication, which matters if a leader is elected but does not work. */
 static const char *replication_text(const struct standstill *standstill, uint32_t id)
 {
     const struct standstill_node *node = &standstill->nodes[id];
-    const struct record *reply = &node->append_reply;
+    const struct record *heard = &node->heartbeat;
+    const struct standstill_node *leader = &standstill->nodes[heard->peer];
     if (node->facts.role == RAFT_LEADER)
         return str("It was elected at %s, has committed up to %" PRIu64 ", and %s.",
                    str_at(node->elected_ns), node->facts.commit,
-                   node->sent_append_ns < node->elected_ns
+                   !node->append.label.from || node->append.at_ns < node->elected_ns
                        ? "has sent no append"
-                       : str("last sent an append at %s", str_at(node->sent_append_ns)));
-    const struct node_facts *leader = &standstill->nodes[node->facts.heard].facts;
-    if (leader->role != RAFT_LEADER || !leader->up)
-        return IF(node->facts.leader && node->facts.heard == node->facts.leader,
-                  "It last heard from %s at %s.", name(standstill, node->facts.heard),
-                  str_at(node->facts.heard_ns));
-    return str("It last heard from %s at %s, and %s.", name(standstill, node->facts.heard),
-               str_at(node->facts.heard_ns),
-               reply->peer != node->facts.heard ||
-                       reply->at_ns < standstill->nodes[node->facts.heard].elected_ns
-                   ? "answered no append"
-               : reply->reject ? "rejected its last append"
-                               : str("acknowledged entry %" PRIu64 " in %s", reply->index,
-                                     term_text(standstill, reply->term)));
+                       : str("last sent an append at %s%s", str_at(node->append.at_ns),
+                             held_text(node, &node->append)));
+    if (leader->facts.role != RAFT_LEADER || heard->term != leader->facts.term)
+        return IF(node->facts.leader && heard->peer == node->facts.leader,
+                  "It last heard from %s at %s.", name(standstill, heard->peer),
+                  str_at(heard->at_ns));
+    return str("It last heard from %s at %s, and %s.", name(standstill, heard->peer),
+               str_at(heard->at_ns), append_reply_text(standstill, id));
 }
 
 static const char *state_text(const struct standstill *standstill, uint32_t id, bool with_voters)
@@ -318,20 +332,10 @@ static const char *state_text(const struct standstill *standstill, uint32_t id, 
         JOIN(", ", str("%s in %s", raft_role_name(facts->role), term_text(standstill, facts->term)),
              entry_text(standstill, facts), with_voters ? voters_text(standstill, id) : "",
              IF(!members_vote(&node->members, id), "not a voter itself"),
-             IF(!facts->runs, "blocked")));
-}
-
-/* Counts the candidates that come before this one: newer logs first, then lower ids. */
-static uint32_t rank_of(const struct standstill *standstill, uint32_t id)
-{
-    const struct node_facts *own = &standstill->nodes[id].facts;
-    uint32_t rank = 0;
-    for (uint32_t other = 1; other <= standstill->node_count; other++) {
-        const struct standstill_node *node = &standstill->nodes[other];
-        int order = compare_logs(&node->facts, own->last, own->last_term);
-        rank += node->facts.up && node->round.begun && (order > 0 || (order == 0 && other < id));
-    }
-    return rank;
+             IF(!facts->runs, "blocked"),
+             IF(facts->runs && !node->reaches_quorum, "cut off from a quorum"),
+             IF(disk_wait_matters(standstill, facts->sync_ns), "in a disk write for %s",
+                str_span(facts->sync_ns))));
 }
 
 /* Returns the voters if all running nodes agree on them, or else "". */
@@ -363,16 +367,17 @@ struct lines end_state_lines(const struct standstill *standstill, uint32_t candi
         ->heading = true;
     for (uint32_t id = 1; id <= standstill->node_count && id <= STANDSTILL_NODES; id++) {
         const struct standstill_node *node = &standstill->nodes[id];
-        bool is_told = !node->round.begun || rank_of(standstill, id) < candidates;
-        bool is_idle = !node->round.begun && !members_vote(&node->members, id) &&
-                       !is_voter(standstill->run->cluster, id);
+        bool is_told = !node->round.begun || candidate_rank(standstill, id) < candidates;
+        bool is_brief = node_is_bystander(standstill, id) ||
+                        (!is_told && !node->wins && node->facts.role != RAFT_LEADER &&
+                         !campaign_is_overdue(standstill, id));
         lines_add(&lines, name(standstill, id),
                   !node->facts.up ? "down."
-                  : !is_told || is_idle
+                  : is_brief
                       ? state_text(standstill, id, !*voters)
                       : SENTENCES(state_text(standstill, id, !*voters),
                                   replication_text(standstill, id), campaigns_text(standstill, id),
-                                  round_text(standstill, id)));
+                                  is_told ? round_text(standstill, id) : ""));
     }
     if (standstill->node_count > STANDSTILL_NODES)
         lines_add(&lines, "..",

@@ -345,7 +345,9 @@ void explain_json(const struct report *report, struct watch *watch,
             tree, silent_node_find(report->run->silence, report->run->cluster));
         add_run(&explain, tree);
         const struct lines nodes = end_state_lines(&watch->standstill, STANDSTILL_NODES);
-        ADD_KEYS(tree, KEY_IF(nodes.count, "end_state", lines_to_json(nodes)));
+        ADD_KEYS(
+            tree, KEY_IF(nodes.count, "end_state", lines_to_json(nodes)),
+            KEY_IF(nodes.count, "end_state_kind", end_kind_name(end_kind_of(&watch->standstill))));
         struct advice advice;
         advice_find(&explain, &advice);
         add_advice(&explain, &advice, tree);

@@ -10,7 +10,7 @@
 #include "sim/show/terminal/page.h"
 #include "sim/study/suite/parts.h"
 
-enum { COLUMNS = 80, MISSED_SHOWN = 3, CANDIDATES_SHOWN = 3, BRIEF_CANDIDATES_SHOWN = 2 };
+enum { COLUMNS = 80, MISSED_SHOWN = 3, CANDIDATES_SHOWN = 3 };
 
 struct report suite_report(const struct suite *suite, const struct run *run,
                            const struct evidence *evidence)
@@ -259,6 +259,6 @@ void suite_write_failure_briefly(const struct failed_run *failed, struct doc *do
     if (node_was_silent(silence))
         print_node_behaviour_warning(silence, doc);
     if (failed->cause->type == FAILED_NO_LEADER)
-        write_end_state(failed, BRIEF_CANDIDATES_SHOWN, doc);
+        write_end_state(failed, END_KIND_CANDIDATES, doc);
     suite_command_line("again", replay_command(failed), doc);
 }
