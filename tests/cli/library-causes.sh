@@ -86,7 +86,7 @@ plan stuck "{$calm, $crash, \"windows\": {\"early\": [\"0s\", \"900ms\"], \"late
     \"expect\": {\"liveness\": \"holds\", \"availability@late\": \">= 99%\", \"leaders.count@early\": \"== 0\"}}"
 test_buggy "a library elects no leader" 4 "$folder/calm.json" "$folder/stuck.json"
 tells "  and its block shows each node" 'all have the voters n1, n2 and n3' 'that is a quorum, but it did not become leader' \
-    '--accept stuck:no-leader'
+    '--accept stuck:no-leader=quorum-ignored'
 flags=$(offered_flags)
 test_buggy "accepting that does not hide a check of the same run that failed earlier" 1 "$folder/calm.json" "$folder/stuck.json"
 tells "  which gets its own flag" '--accept stuck:leaders.count@early'
@@ -187,7 +187,7 @@ build_library buggy "$five"
 test_buggy "a library with five bugs fails" 3 "${some[@]}"
 holds "  in at most 80 lines" test "$(wc -l <"$folder/out")" -le 80
 holds "  whose first screen lists the causes, lost data first" says_like \
-    '^FAIL [^.]* 1\. [^.]*data was lost .*the library failed: .*Assertion.* had no working leader .* transfers.done failed .*1\. [0-9]+ runs? in'
+    '^FAIL [^.]* 1\. [^.]*data was lost .*the library failed: .*Assertion.* no working leader: .* transfers.done failed .*1\. [0-9]+ runs? in'
 for _ in $(seq 30); do
     [ -n "$(offered_flags)" ] || break
     flags+=$(offered_flags)

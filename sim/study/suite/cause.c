@@ -6,6 +6,7 @@
 #include "sim/backends/link.h"
 #include "sim/base/paths.h"
 #include "sim/base/suggest.h"
+#include "sim/explain/end_kind.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/failure.h"
 #include "sim/observe/run/run.h"
@@ -276,6 +277,31 @@ struct run_causes suite_run_causes(const struct run *run)
     return causes;
 }
 
+static const char *narrow_name(enum end_kind kind)
+{
+    return str(NO_LEADER "=%s", end_kind_name(kind));
+}
+
+void suite_narrow_causes(struct run_causes causes, const struct standstill *standstill)
+{
+    for (size_t i = 0; i < causes.count; i++)
+        if (causes.items[i].type == FAILED_NO_LEADER)
+            causes.items[i].name = narrow_name(end_kind_of(standstill));
+}
+
+const char *suite_cause_key(const struct run_cause *cause)
+{
+    return cause->type == FAILED_NO_LEADER ? NO_LEADER : cause->name;
+}
+
+static const char *no_leader_title(const char *name)
+{
+    for (enum end_kind kind = 0; kind < END_KIND_COUNT; kind++)
+        if (strcmp(name, narrow_name(kind)) == 0)
+            return str("no working leader: %s", end_kind_title(kind));
+    return "the cluster had no working leader";
+}
+
 bool suite_cause_ends_run(enum failure_cause type)
 {
     return type != FAILED_RULE && type != FAILED_CHECK && type != FAILED_HARM;
@@ -291,7 +317,7 @@ const char *suite_cause_title(enum failure_cause type, const char *name)
     case FAILED_CRASH:
         return str("the library %s", name);
     case FAILED_NO_LEADER:
-        return "the cluster had no working leader";
+        return no_leader_title(name);
     case FAILED_CHECK:
         return str("the check %s failed", name);
     case FAILED_HARM:
@@ -344,6 +370,8 @@ struct suite_accepted *suite_find_acceptance(const struct suite *suite,
                                    : strcmp(given, argument) == 0)
             return &suite->acceptances[i];
     }
+    if (type == FAILED_NO_LEADER && strcmp(name, NO_LEADER) != 0) /* that flag covers every kind */
+        return suite_find_acceptance(suite, one, type, NO_LEADER);
     return NULL;
 }
 
@@ -383,6 +411,8 @@ static bool check_cause_of_case(const struct suite_case *one, const char *cause,
             strs_add(&known, str_escaped(lists[list]->items[i].text));
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         strs_add(&known, harm_at(id)->name);
+    for (enum end_kind kind = 0; kind < END_KIND_COUNT; kind++)
+        strs_add(&known, narrow_name(kind));
     for (size_t i = 0; i < known.count; i++) {
         if (strcmp(known.items[i], cause) == 0)
             return true;

@@ -4,6 +4,7 @@
 #ifndef SIM_STUDY_SUITE_CAUSE_H
 #define SIM_STUDY_SUITE_CAUSE_H
 
+#include "sim/explain/standstill.h"
 #include "sim/study/suite/cases.h"
 
 struct run_cause {
@@ -28,6 +29,10 @@ struct run_causes {
 /* Returns the causes of a run, of which the first decided its verdict; none if it passed. A check
  * is left out if the early end of the run or its lack of a leader explains it. */
 struct run_causes suite_run_causes(const struct run *run);
+/* Names each lack of a leader after its kind of end state, as in "no-leader=no-commit". */
+void suite_narrow_causes(struct run_causes causes, const struct standstill *standstill);
+/* Returns the cause's name for JSON and JUnit, which is the same for every lack of a leader. */
+const char *suite_cause_key(const struct run_cause *cause);
 /* Returns true if nothing was tested after a cause of this type. */
 bool suite_cause_ends_run(enum failure_cause type);
 /* Returns a clause such as "the check transfers.done failed". */
