@@ -183,9 +183,6 @@ static enum end_kind kind_of_request(const struct standstill *standstill, uint32
         return END_NO_REQUEST;
     if (found.wrong_term || found.wrong_index)
         return END_WRONG_REQUEST;
-    /* Libraries differ in the term with which they grant a pre-vote. */
-    if (found.grants_other_term && !round->prevote)
-        return END_WRONG_GRANT;
     if (found.term_not_adopted)
         return END_TERM_IGNORED;
     if (found.vote_is_old)

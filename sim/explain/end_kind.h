@@ -14,7 +14,6 @@
     X(NO_CAMPAIGN, "no-campaign", "the node with the newest log did not campaign")                 \
     X(NO_REQUEST, "no-request", "a candidate did not ask a voter")                                 \
     X(WRONG_REQUEST, "wrong-request", "a candidate sent a wrong term or index")                    \
-    X(WRONG_GRANT, "wrong-grant", "a vote was granted with a wrong term")                          \
     X(QUORUM_IGNORED, "quorum-ignored", "a candidate ignored a quorum of votes")                   \
     X(TERM_IGNORED, "term-ignored", "a higher term was not adopted")                               \
     X(OLD_LEADER, "old-leader", "a voter still followed a silent leader")                          \

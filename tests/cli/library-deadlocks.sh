@@ -28,7 +28,7 @@ check_kind()
 never_commits='s/^    uint64_t index = node->last;/uint64_t index = node->members.last_id > 1 ? 0 : node->last;/'
 ignores_term='s/^    if \(kind == RAFTSIM_PREVOTE\) \{/if (kind == RAFTSIM_PREVOTE_REPLY \&\& message->reject) return;\n&/'
 first_waits='s/^    if \(votes \|\| node->changed_at > node->state.commit\)/if (votes \&\& node->last < 3)/'
-wrong_term='s/\.kind = kind, \.peer = id,/& .term = node->state.term - 1,/'
+wrong_term='s/\.kind = kind, \.peer = id,/& .term = node->state.term + 1,/'
 check_kind no-commit pair 'has committed up to 0' "$never_commits"
 check_kind deposed pair 'and won' "$never_commits
 s/^    if \\(node->start.check_quorum && node->now_ns >= node->elected_ns \\+ limit_ns &&/if (1 ||/"
@@ -37,7 +37,6 @@ check_kind no-request pair 'got no request, as none was sent' 's/OUTGOING_VOTER\
 check_kind wrong-request pair ', but sent term' "$wrong_term"
 check_kind wrong-request behind 'claiming last entry 1' 's/\.peer = id, \.index = node->last/.peer = id, .index = 1/
 s/int up_to_date =/& vote->index > node->last \&\&/;s/^        body->log_term > log_term .*/1;/'
-check_kind wrong-grant pair 'granted it with term' 's/^    reply.reject = !grant;/& reply.term = grant ? 1 : 0; if (vote->term == 1) reply.reject = 1;/'
 check_kind quorum-ignored pair 'that is a quorum' 's/return agree > voters \/ 2 /&+ (values == node->granted) /'
 check_kind term-ignored behind 'which n1 did not adopt' "$ignores_term"
 check_kind term-ignored behind 'it stayed in term 5' 's/^    if \(message->term > node->state.term/& \&\& kind != RAFTSIM_VOTE/

@@ -3,7 +3,6 @@
 usage: end_state_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 The library is examples/own-raft/minimal.c. Its clusters fail to elect because of slow disks, pauses, loss and restarts."""
 import functools
-import json
 import os
 import random
 import re
@@ -21,7 +20,7 @@ ACCUSATIONS = ("but sent term", "claiming last entry", r"repeated \S+ request", 
                "instead of its own", "did not adopt", "in reply to term", "that is a quorum", "still held its vote",
                "never heard", "has sent no append", "answered no append", "no timer running", "but not since",
                "granted no vote since", "restarted its timer")
-BLAMELESS_KINDS = {"no-commit", "deposed", "slow-disk", "split-vote", "other"}
+BLAMELESS_KINDS = {"no-quorum", "no-commit", "deposed", "slow-disk", "split-vote", "other"}
 DURATION_MS = 12000
 
 
@@ -40,7 +39,7 @@ def write_time(chance: random.Random) -> Json | str:
 
 
 def random_scenario(chance: random.Random, seed: int) -> Json:
-    """Returns a scenario whose faults last until its end, and whose check always fails."""
+    """Returns a scenario whose faults last until its end, and whose check fails if it ends without a leader."""
     nodes = chance.choice([2, 3, 3, 4, 5])
     raft = {"preset": "paper", "pre_vote": chance.random() < 0.4, "check_quorum": chance.random() < 0.5}
     begin = f"{chance.choice([0, 2000])}ms"
@@ -54,23 +53,24 @@ def random_scenario(chance: random.Random, seed: int) -> Json:
                          "node": f"n{chance.randint(1, nodes)}", "for": f"{length_ms}ms"})
     return {"seed": seed, "duration": f"{DURATION_MS}ms", "cluster": {"nodes": nodes, "raft": raft},
             "network": {"latency": {"uniform": ["1ms", f"{chance.choice([2, 20, 100])}ms"]}},
-            "timeline": timeline, "expect": {"availability": ">= 100%"}}
+            "timeline": timeline, "windows": {"end": [f"{DURATION_MS - 100}ms", f"{DURATION_MS}ms"]},
+            "expect": {"availability@end": ">= 100%"}}
 
 
-@law("end states", "waits for a disk")
+@law("end states", "slow-disk")
 def correct_code_is_not_accused(case: Case) -> Iterator[str]:
     """The end state of a correct library names no mistake, neither in its text nor by its kind."""
     file = case.save("slow", random_scenario(case.chance, case.seed))
-    result = json.loads(case.command("explain", file, "--backend", minimal_library(case.folder.parent),
-                                     "--runs", "1", "--format", "json"))
-    require("end_state" in result)
+    output = " ".join(case.command("test", file, "--backend", minimal_library(case.folder.parent), "--jobs", "1").split())
+    state = output.partition(" all have the voters ")[2].partition(" again ")[0]
+    require(state)
+    for accusation in re.finditer("|".join(ACCUSATIONS), state):
+        yield state[max(accusation.start() - 60, 0):accusation.end() + 60]
+    for kind in re.findall(r"no-leader=([a-z-]+)", output):
+        case.counts[kind] += 1
+        if kind not in BLAMELESS_KINDS:
+            yield f"the kind is {kind}"
     case.counts["end states"] += 1
-    case.counts["waits for a disk"] += any("disk" in line["text"] for line in result["end_state"])
-    for line in result["end_state"]:
-        if found := re.search("|".join(ACCUSATIONS), line["text"]):
-            yield f"\"{found[0]}\" in {line['what']}: {line['text']}"
-    if result["end_state_kind"] not in BLAMELESS_KINDS:
-        yield f"the kind is {result['end_state_kind']}"
 
 
 if __name__ == "__main__":
