@@ -30,26 +30,31 @@ ignores_term='s/^    if \(kind == RAFTSIM_PREVOTE\) \{/if (kind == RAFTSIM_PREVO
 first_waits='s/^    if \(votes \|\| node->changed_at > node->state.commit\)/if (votes \&\& node->last < 3)/'
 wrong_term='s/\.kind = kind, \.peer = id,/& .term = node->state.term + 1,/'
 check_kind no-commit pair 'has committed up to 0' "$never_commits"
-check_kind deposed pair 'and won' "$never_commits
-s/^    if \\(node->start.check_quorum && node->now_ns >= node->elected_ns \\+ limit_ns &&/if (1 ||/"
 check_kind no-campaign behind 'It did not campaign. It has followed no leader and granted no vote since' "$first_waits"
-check_kind no-request pair 'got no request, as none was sent' 's/OUTGOING_VOTER\) && id != node->start.id/& \&\& id > 2/'
-check_kind wrong-request pair ', but sent term' "$wrong_term"
-check_kind wrong-request behind 'claiming last entry 1' 's/\.peer = id, \.index = node->last/.peer = id, .index = 1/
+if beyond_sample; then
+    check_kind deposed pair 'and won' "$never_commits
+s/^    if \\(node->start.check_quorum && node->now_ns >= node->elected_ns \\+ limit_ns &&/if (1 ||/"
+    check_kind no-request pair 'got no request, as none was sent' 's/OUTGOING_VOTER\) && id != node->start.id/& \&\& id > 2/'
+    check_kind wrong-request pair ', but sent term' "$wrong_term"
+    check_kind wrong-request behind 'claiming last entry 1' 's/\.peer = id, \.index = node->last/.peer = id, .index = 1/
 s/int up_to_date =/& vote->index > node->last \&\&/;s/^        body->log_term > log_term .*/1;/'
-check_kind quorum-ignored pair 'that is a quorum' 's/return agree > voters \/ 2 /&+ (values == node->granted) /'
-check_kind term-ignored behind 'which n1 did not adopt' "$ignores_term"
-check_kind term-ignored behind 'it stayed in term 5' 's/^    if \(message->term > node->state.term/& \&\& kind != RAFTSIM_VOTE/
+    check_kind quorum-ignored pair 'that is a quorum' 's/return agree > voters \/ 2 /&+ (values == node->granted) /'
+    check_kind term-ignored behind 'which n1 did not adopt' "$ignores_term"
+    check_kind term-ignored behind 'it stayed in term 5' 's/^    if \(message->term > node->state.term/& \&\& kind != RAFTSIM_VOTE/
 s/^    if \(votes \|\| node->changed_at > node->state.commit\)/if (node->last > 1)/;s/int ask_first = .*/int ask_first = 0;/'
-check_kind old-leader failover 'it still followed' 's/node->now_ns < node->heard_leader_ns \+ node->start.election_min_ns/1/
+    check_kind old-leader failover 'it still followed' 's/node->now_ns < node->heard_leader_ns \+ node->start.election_min_ns/1/
 s/^    node->state.leader = 0;//'
-check_kind old-vote failover 'it still held its vote' 's/term == node->state.term \? node->state.vote : 0/node->state.vote/
+    check_kind old-vote failover 'it still held its vote' 's/term == node->state.term \? node->state.vote : 0/node->state.vote/
 s/^    if \(votes \|\| node->changed_at > node->state.commit\)/if (node->state.term == 0 || node->start.id == 1 + (node->state.leader == 1) || node->state.role)/'
-check_kind vote-refused pair 'refused, although its log was equal' 's/vote->index >= node->last/vote->index > node->last/'
-check_kind no-reply pair 'never answered, although' 's/^    if \(kind == RAFTSIM_VOTE\)$/if (kind == RAFTSIM_VOTE \&\& !from_leader) return; else &/
+    check_kind vote-refused pair 'refused, although its log was equal' 's/vote->index >= node->last/vote->index > node->last/'
+    check_kind no-reply pair 'never answered, although' 's/^    if \(kind == RAFTSIM_VOTE\)$/if (kind == RAFTSIM_VOTE \&\& !from_leader) return; else &/
 s/^    struct body body = \{.log_term.*/& int from_leader = 1;/'
-check_kind term-hidden behind 'instead of its own' 's/reply.term = grant \? vote->term : 0/reply.term = vote->term/'
-check_kind split-vote pair 'it had voted for itself' 's/^ +node->start.election_max_ns\);/node->start.election_min_ns);/'
+    check_kind term-hidden behind 'instead of its own' 's/reply.term = grant \? vote->term : 0/reply.term = vote->term/'
+    check_kind split-vote pair 'it had voted for itself' 's/^ +node->start.election_max_ns\);/node->start.election_min_ns);/'
+    # Only n2 is idle, so n1 could win.
+    check_kind vote-refused pair 'It did not campaign' 's/vote->index >= node->last/vote->index > node->last/
+s/^    if \(votes \|\| node->changed_at > node->state.commit\)/if (node->start.id == 1)/'
+fi
 
 # ---- flags ----
 
