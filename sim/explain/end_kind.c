@@ -70,11 +70,11 @@ bool node_is_bystander(const struct standstill *standstill, uint32_t id)
            !is_voter(standstill->run->cluster, id);
 }
 
-/* A paused node's clock may stand still, and a timer may be set late, so both times must agree. */
 bool campaign_is_overdue(const struct standstill *standstill, uint32_t id)
 {
     const struct standstill_node *node = &standstill->nodes[id];
     uint64_t limit_ns = two_timeouts_ns(standstill, id);
+    /* A paused node's clock may stand still, so the time must have passed on both clocks. */
     return node->facts.runs && node->facts.role != RAFT_LEADER &&
            node->restart_ns + limit_ns < standstill->at_ns &&
            node->restart_own_ns + limit_ns < node->deadline_own_ns;
