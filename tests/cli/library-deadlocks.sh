@@ -73,6 +73,10 @@ holds "  with a cause and a flag each" json_has '[.causes[].accept] | sort == [[
 # The old leader stays in office, but has no part in the deadlock of the other two.
 plan cut "{\"duration\": \"5s\", \"cluster\": {\"nodes\": 3, $paper}, \"timeline\": [{\"at\": \"1s\", \"do\": \"isolate\", \"node\": \"leader\"}]}"
 check_kind vote-refused cut 'cut off from a quorum' 's/vote->index >= node->last/& + (node->last > 0)/'
+# n3 does not hear the leader, which appends no entry, so all logs stay equal.
+plan deaf '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"preset": "paper", "pre_vote": true}}, "expect": {"availability": ">= 50%"},
+    "timeline": [{"at": "0s", "do": "cut", "from": "n1", "to": "n3"}, {"at": "10ms", "do": "campaign", "node": "n1"}]}'
+check_kind no-commit deaf 'n2 refused (it still followed n1' 's/^    propose\(node, \(struct entry\)\{.kind = RAFTSIM_EMPTY\}\);//'
 
 # ---- slow disks ----
 

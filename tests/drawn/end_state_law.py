@@ -34,8 +34,9 @@ def minimal_library(folder: Path) -> str:
 def write_time(chance: random.Random) -> Json | str:
     """Returns a write time near or above the election timeout of 150 to 300 ms."""
     typical_ms = chance.choice([120, 200, 300, 400, 700, 1500])
-    return chance.choice([f"{typical_ms}ms", {"uniform": [f"{typical_ms // 2}ms", f"{2 * typical_ms}ms"]},
-                          {"lognormal": [f"{typical_ms}ms", 0.4]}])
+    forms: list[Json | str] = [f"{typical_ms}ms", {"uniform": [f"{typical_ms // 2}ms", f"{2 * typical_ms}ms"]},
+                               {"lognormal": [f"{typical_ms}ms", 0.4]}]
+    return chance.choice(forms)
 
 
 def random_scenario(chance: random.Random, seed: int) -> Json:
