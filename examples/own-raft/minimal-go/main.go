@@ -301,20 +301,31 @@ func (n *node) handleCall(c *call) *answer {
 	return &n.out
 }
 
-// answerPanic, when deferred, tells raftsim why the program ends. The place tells two panics with
-// the same text apart.
+// answerPanic, when deferred, tells raftsim why the program ends, prints the stack trace and exits.
+// The place tells two panics with the same text apart.
 func answerPanic(out *json.Encoder) {
 	value := recover()
 	if value == nil {
 		return
 	}
-	_, file, line, _ := runtime.Caller(1)
-	for skip := 2; path.Base(path.Dir(file)) == "runtime"; skip++ {
-		_, file, line, _ = runtime.Caller(skip)
+	place, trace := "", ""
+	for skip := 1; ; skip++ {
+		pc, file, line, ok := runtime.Caller(skip)
+		if !ok {
+			break
+		}
+		if path.Base(path.Dir(file)) == "runtime" {
+			continue
+		}
+		if place == "" {
+			place = fmt.Sprintf("%s:%d", path.Base(file), line)
+		}
+		trace += fmt.Sprintf("%s\n\t%s:%d\n", runtime.FuncForPC(pc).Name(), file, line)
 	}
-	why := fmt.Sprintf("panic: %.240s (%s:%d)", fmt.Sprint(value), path.Base(file), line)
+	why := fmt.Sprintf("panic: %.240s (%s)", fmt.Sprint(value), place)
 	_ = out.Encode(map[string]string{"fail": why})
-	panic(value) // prints the stack trace
+	fmt.Fprintf(os.Stderr, "panic: %v\n\nstack trace:\n%s", value, trace)
+	os.Exit(2)
 }
 
 func main() {
