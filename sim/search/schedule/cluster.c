@@ -150,9 +150,9 @@ uint64_t swarm_latency_ns(const struct scenario *cluster)
 
 /* The longest latency and write. A round trip and a write then take at most 3/4 of what liveness
  * allows, and a leader hears from its quorum in time. Connections have timeouts of their own. */
-static uint64_t slow_of(const struct draft *draft)
+static uint64_t slow_of(const struct scenario *cluster)
 {
-    const struct raft_options *options = options_of(draft);
+    const struct raft_options *options = &cluster->nodes[1].options;
     const uint64_t bounds[] = {options->election_max - options->election_min,
                                options->candidate_max - options->candidate_min,
                                options->candidate_min, options->quorum_timeout};
@@ -162,15 +162,23 @@ static uint64_t slow_of(const struct draft *draft)
     uint64_t slow_ns = max_u64(least * timer_unit_ns(options) / 4, 1000);
     /* KRaft without pre-vote breaks a tie by a back-off in steps of 100 ms. After a few ties that
      * is always its maximum, so candidates with slower votes can tie for ever. */
-    if (scenario_is_kraft(&draft->cluster) && !options->pre_vote)
+    if (scenario_is_kraft(cluster) && !options->pre_vote)
         slow_ns = min_u64(slow_ns, 100 * NS_PER_MS / 4);
-    return draft->cluster.tcp ? min_u64(slow_ns, 200 * NS_PER_MS) : slow_ns;
+    return cluster->tcp ? min_u64(slow_ns, 200 * NS_PER_MS) : slow_ns;
 }
 
-bool draft_is_quick(const struct draft *draft)
+uint64_t swarm_delay_unit_ns(const struct scenario *cluster)
 {
-    const struct scenario *cluster = &draft->cluster;
-    uint64_t limit_ns = 3 * slow_of(draft), syncs = syncs_of_votes(&cluster->nodes[1].host);
+    enum { SLOW_PER_TIMEOUT = 20 }; /* the ratio for a range of 25 % */
+    uint64_t timeout_ns = swarm_timeout_ns(cluster);
+    return cluster->nodes[1].backend.build
+               ? min_u64(timeout_ns, SLOW_PER_TIMEOUT * slow_of(cluster))
+               : timeout_ns;
+}
+
+bool swarm_is_quick(const struct scenario *cluster)
+{
+    uint64_t limit_ns = 3 * slow_of(cluster), syncs = syncs_of_votes(&cluster->nodes[1].host);
     uint64_t one_way_ns = swarm_latency_ns(cluster) + distribution_high(&cluster->step_time);
     uint64_t sync_ns = distribution_high(&cluster->fsync);
     return max_u64(one_way_ns, sync_ns) <= limit_ns && 2 * one_way_ns + syncs * sync_ns <= limit_ns;
@@ -190,7 +198,7 @@ static void put_snapshots(struct draft *draft)
     /* Kafka 4.3 fetches this in three chunks. Over TCP so many packets would take too long. */
     if (scenario_is_kraft(&draft->cluster) && !draft->cluster.tcp && once_in(draft, 2))
         draft_try_set(draft, snapshot, "size", cJSON_CreateString("3MiB"));
-    draft_randomise_some_fields(draft, snapshot, snapshot_fields, slow_of(draft) / 4);
+    draft_randomise_some_fields(draft, snapshot, snapshot_fields, slow_of(&draft->cluster) / 4);
     if (preset.interval_ns && !json_member(snapshot, "interval"))
         draft_try_set(draft, snapshot, "interval", time_value(0));
     if (preset.hold_ns && !json_member(snapshot, "hold"))
@@ -225,7 +233,7 @@ static void put_network(struct draft *draft)
     /* The smaller share: messages that are lost and reordered one by one test safety harder. */
     if (once_in(draft, 5))
         put_tcp(draft, network);
-    uint64_t high_ns = slow_of(draft) >> between(draft, 0, 6);
+    uint64_t high_ns = slow_of(&draft->cluster) >> between(draft, 0, 6);
     put_range(network, "latency", high_ns / between(draft, 1, 10), high_ns);
     if (once_in(draft, 3))
         cJSON_AddStringToObject(network, "order", "fifo");
@@ -236,7 +244,7 @@ static void put_network(struct draft *draft)
 static void put_disk(struct draft *draft)
 {
     cJSON *disk = cJSON_AddObjectToObject(draft->plan, "disk");
-    uint64_t high_ns = slow_of(draft) >> between(draft, 0, 6);
+    uint64_t high_ns = slow_of(&draft->cluster) >> between(draft, 0, 6);
     high_ns /= syncs_of_votes(&draft->cluster.nodes[1].host);
     put_range(disk, "fsync", high_ns / 4, high_ns);
     if (!json_member(raft_of(draft), "sync_blocks"))

@@ -109,10 +109,11 @@ cJSON *exact_time_value(uint64_t ns);
 void swarm_cluster_begin(struct draft *draft, const char *backend);
 /* Adds starts, network, disks and clients, with times that suit the draft's timeouts. */
 void swarm_cluster_finish(struct draft *draft);
-/* The longest latency of any link. */
-uint64_t swarm_latency_ns(const struct scenario *cluster);
-/* Are its links and disks quick enough for its timeouts? True of every drawn cluster. */
-bool draft_is_quick(const struct draft *draft);
+/* Returns the time of which a small cluster's latency and disk syncs are a few percent. That is the
+ * longest election timeout, or less if a library's timers could not resolve split votes then. */
+uint64_t swarm_delay_unit_ns(const struct scenario *cluster);
+/* Returns true if the cluster's links and disks are fast enough for its timeouts. */
+bool swarm_is_quick(const struct scenario *cluster);
 /* Gives some nodes a hazard. own: the cluster is the user's, whose options stay. */
 void swarm_hosts_draw(struct draft *draft, bool own);
 

@@ -393,13 +393,15 @@ static bool may_remove_member(const struct schedule *schedule)
            can_auto_remove_members(&schedule->draft->cluster);
 }
 
-/* Returns true if elections can be relied on: links and disks are fast enough, and the election
- * timeout varies by at least 25 %. Fixed timeouts, such as KRaft's, may split the votes for
- * ever. */
-static bool can_elect_reliably(const struct draft *draft)
+const char *random_scenario_timing_obstacle(const struct scenario *cluster)
 {
-    const struct raft_options *options = &draft->cluster.nodes[1].options;
-    return draft_is_quick(draft) && options->election_max * 4 >= options->election_min * 5;
+    const struct raft_options *options = &cluster->nodes[1].options;
+    if (options->election_max == options->election_min)
+        return "a fixed election timeout may split the votes for ever";
+    if (!cluster->nodes[1].backend.build && options->election_max * 4 < options->election_min * 5)
+        return "the election timeout varies by less than 25 %";
+    return swarm_is_quick(cluster) ? NULL
+                                   : "the links or disks are too slow for the election timeouts";
 }
 
 /* Returns true if the cluster must recover after the faults. Recovery is not required if a
@@ -409,7 +411,7 @@ static bool can_elect_reliably(const struct draft *draft)
 static bool must_recover(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    return schedule->has_recurring_faults && can_elect_reliably(schedule->draft) &&
+    return schedule->has_recurring_faults && !random_scenario_timing_obstacle(cluster) &&
            (!may_remove_member(schedule) || schedule->stopped ||
             (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
 }
@@ -635,7 +637,7 @@ cJSON *random_scenario_generate(const struct swarm *swarm, uint64_t seed, bool b
             plan = generate_scenario_with_topics(&draft, swarm, seed, error);
         else if (generate_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
                                   error) &&
-                 (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft)))
+                 (attempt >= QUICK_ATTEMPTS || swarm_is_quick(&draft.cluster)))
             plan = generate_schedule(&(struct schedule){.draft = &draft,
                                                         .seed = seed,
                                                         .brief = brief,

@@ -17,6 +17,9 @@ bool random_scenario_allows_brief_run(const struct swarm *swarm, uint64_t seed);
 /* Returns true if this seed's scenario has topics, and so tests the election of partition
  * leaders. */
 bool random_scenario_has_topics(const struct swarm *swarm, uint64_t seed);
+/* Returns why the timers of this Raft cluster rule out the checks that it recovers, as a constant
+ * string, or NULL if they do not. */
+const char *random_scenario_timing_obstacle(const struct scenario *cluster);
 /* Returns true if the timeline entry is a fault that ends by itself. Only such entries may be
  * removed when shrinking a run that did not recover. Without the "heal" action or the requests
  * after it, even a correct cluster would fail the recovery checks. */

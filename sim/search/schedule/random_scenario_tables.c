@@ -89,9 +89,11 @@ void choose_network_disks_and_clients(struct draft *draft)
      * faults to hit them. */
     cJSON *plan = draft->plan, *raft = json_member(json_member(plan, "cluster"), "raft");
     cJSON *network = cJSON_AddObjectToObject(plan, "network");
+    draft->unit_ns = swarm_delay_unit_ns(&draft->cluster);
     TRY_ONE_OF(network, "latency", UP_TO(2), UP_TO(4), UP_TO(7));
     TRY_ONE_OF(network, "order", "", "", "'fifo'");
     TRY_ONE_OF(cJSON_AddObjectToObject(plan, "disk"), "fsync", "'1ms'", UP_TO(2), UP_TO(6));
+    draft->unit_ns = 0;
     TRY_ONE_OF(raft, "snapshot", "", "", "", "{'every': 1, 'keep': 0}", "{'every': ?4, 'keep': 0}",
                "{'every': ?10, 'keep': ?2}");
     TRY_ONE_OF(plan, "clients", "", "[" WRITER("leader", 100) "]", "[" WRITER("leader", 40) "]",

@@ -44,6 +44,8 @@ void swarm_read(const char *file, const cJSON *schedule, struct scenario *scenar
 
 /* The greatest election timeout of its nodes, backoff not counted: schedules are drawn by it. */
 uint64_t swarm_timeout_ns(const struct scenario *cluster);
+/* The longest latency of any link. */
+uint64_t swarm_latency_ns(const struct scenario *cluster);
 /* Ends the safety phase: what is drawn begins before. NULL: the schedule has no such item. */
 cJSON *swarm_heal(const cJSON *schedule);
 
