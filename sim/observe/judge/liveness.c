@@ -404,6 +404,28 @@ static uint64_t lock_sleeps_ns(const struct scenario *scenario)
     return 2 * longest_ns;
 }
 
+/* Returns why links and disks are too slow to require a leader, or NULL. `timing` is of `all`: the
+ * core, and the nodes that can reach it. */
+static const char *timing_objection(const struct cluster_state *cluster,
+                                    const struct raft_set *core, const struct raft_set *all,
+                                    struct timing timing)
+{
+    if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
+        return queueing_ns(cluster, all) * 2 > timing.trip_ns
+                   ? "links among the voters have too little bandwidth for worst-case traffic"
+                   : "the election timeouts are too short or too similar for this network and disk "
+                     "latency";
+    return outlasts_connections(cluster, core)
+               ? "a round trip takes as long as the connection timeout"
+               : NULL;
+}
+
+const char *liveness_timing_obstacle(const struct cluster_state *cluster)
+{
+    const struct raft_set *voters = &cluster->scenario->members.voters;
+    return timing_objection(cluster, voters, voters, measure(cluster, voters));
+}
+
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
 static const char *objection(const struct cluster_state *cluster, uint64_t *within_ns)
 {
@@ -436,13 +458,9 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     if (!bears_them(cluster, &core, &all))
         return "some messages from a faulty voter to the healthy ones are lost or late";
     struct timing timing = measure(cluster, &all);
-    if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
-        return queueing_ns(cluster, &all) * 2 > timing.trip_ns
-                   ? "links among the voters have too little bandwidth for worst-case traffic"
-                   : "the election timeouts are too short or too similar for this network and disk "
-                     "latency";
-    if (outlasts_connections(cluster, &core))
-        return "a round trip takes as long as the connection timeout";
+    const char *too_slow = timing_objection(cluster, &core, &all, timing);
+    if (too_slow)
+        return too_slow;
     uint64_t patience = timing.trip_ns * 4 <= timing.spread_ns ? PATIENCE : LONG_PATIENCE;
     uint64_t wait_ns =
         wait_with_loss_ns(cluster, patience * times_as_patient(cluster, &core) * timing.greatest_ns,

@@ -24,6 +24,9 @@ bool liveness_can_talk(const struct cluster_state *cluster, uint32_t id, uint32_
 /* So long may progress that is owed take in this cluster; longer only where round trips are near
  * the spread of the timeouts and few can win. */
 uint64_t liveness_longest_ns(const struct scenario *scenario);
+/* Returns why the timers of the initial voters rule out the check even without a fault, as a
+ * constant string, or NULL if they do not. */
+const char *liveness_timing_obstacle(const struct cluster_state *cluster);
 /* Does a leader work now, and was one there whenever it was owed? */
 bool liveness_holds(const struct liveness *liveness, const struct cluster_state *cluster);
 /* Of a run that is not live: why liveness is absent, or else why no leader is required. */

@@ -42,8 +42,10 @@ static bool needs_look(const struct suite *suite, const struct suite_case *one)
 {
     if (one->kind == SUITE_SKIPPED)
         return one->unsuited || (!one->deselected && !settings_have_backend(suite->settings));
-    return one->kind < SUITE_AS_EXPECTED || suite_scenario_with_notes(one) ||
-           one->objectives.count || suite_case_improved(one);
+    /* The end of the page names the skipped checks, once for all scenarios. */
+    bool warns = one->kind < SUITE_AS_EXPECTED && one->kind != SUITE_PARTLY_CHECKED;
+    return warns || suite_scenario_with_notes(one) || one->objectives.count ||
+           suite_case_improved(one);
 }
 
 /* Beside blocks, a scenario that only has a warning would bury the causes. */

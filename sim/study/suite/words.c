@@ -1,6 +1,7 @@
 #include "sim/study/suite/words.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/find.h"
@@ -68,6 +69,8 @@ const char *suite_replay_command(const struct suite *suite, const struct suite_c
     if (failure || one->kind == SUITE_MISSED_ELSEWHERE || one->kind == SUITE_VETOED ||
         one->kind == SUITE_UPGRADED)
         return suite_command(suite, one, "baseline check");
+    if (one->kind == SUITE_PARTLY_CHECKED) /* no run went wrong */
+        return "";
     if (!harms)
         return suite_command(suite, one, "run");
     return suite_seed_command(suite, one,
@@ -142,6 +145,53 @@ static const char *describe_quick(const struct suite *suite)
     return IF(skipped.count, "Because of --quick, raftsim skipped %s.", strs_and(skipped));
 }
 
+const char *suite_describe_unchecked(const struct suite_case *one)
+{
+    static const char *const names[] = {
+        [TIMED_RECOVERY] = "recovery (catching up, writes, reads, transfers and joins)",
+        [TIMED_LIVENESS] = "liveness"};
+    struct strs checks = {0};
+    const char *why = NULL;
+    for (enum timed_check check = 0; check < TIMED_CHECK_COUNT; check++) {
+        const struct suite_unchecked *unchecked = &one->unchecked[check];
+        if (!unchecked->why)
+            continue;
+        why = why ? why : unchecked->why;
+        strs_add(&checks, str("%s%s", names[check],
+                              IF(unchecked->runs < one->seeds, " in %s",
+                                 str_counted(max_u64(unchecked->runs, 1), "run"))));
+    }
+    return IF(why, "%s %s not checked, because %s", strs_and(checks),
+              checks.count == 1 ? "was" : "were", why);
+}
+
+/* Cases with the same checks and reason share a sentence. */
+static const char *describe_all_unchecked(const struct suite *suite)
+{
+    enum { NAMES_MAX = 3 };
+    const char **clauses = allocate(suite->count + 1U, sizeof *clauses);
+    struct strs distinct = {0}, sentences = {0};
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[i];
+        bool is_told = suite->count == 1 && one->kind == SUITE_PARTLY_CHECKED;
+        clauses[i] = is_told || one->refusal ? "" : suite_describe_unchecked(one);
+        strs_add_once(&distinct, clauses[i]);
+    }
+    for (size_t k = 0; k < distinct.count; k++) {
+        struct strs names = {0};
+        for (uint32_t i = 0; i < suite->count; i++)
+            if (strcmp(clauses[i], distinct.items[k]) == 0)
+                strs_add(&names, str_escaped(suite_name(&suite->cases[i])));
+        strs_add(&sentences,
+                 str("In %s, %s.",
+                     names.count > NAMES_MAX ? str_counted(names.count, "scenario")
+                                             : strs_and(names),
+                     distinct.items[k]));
+    }
+    free((void *)clauses);
+    return strs_join(sentences, " ");
+}
+
 const char *suite_describe_scope(const struct suite *suite)
 {
     struct strs tested = {0};
@@ -159,7 +209,7 @@ const char *suite_describe_scope(const struct suite *suite)
     return SENTENCES(describe_deselected(suite), strs_join(tested, " "),
                      IF(added, "Added %s where a change or an objective was too close to call.",
                         str_counted(added, "seed")),
-                     describe_quick(suite));
+                     describe_quick(suite), describe_all_unchecked(suite));
 }
 
 const char *suite_describe_acceptance(const struct suite_accepted *accepted)

@@ -27,8 +27,11 @@ uint32_t suite_failure_line(const struct suite_case *one);
 /* Returns sentences that say which options the library ignores, and what was read from settings
  * files. */
 const char *suite_describe_ignored(const struct suite *suite);
+/* Returns a clause that names the checks which the case's timers ruled out, or "". */
+const char *suite_describe_unchecked(const struct suite_case *one);
 /* Returns sentences that say what was tested: which files an argument such as "library" stood for,
- * how many extra seeds the baseline checks needed, and what --quick, --only and --skip left out. */
+ * how their times were scaled, how many extra seeds the baseline checks needed, and what the
+ * timers, --quick, --only and --skip left out. */
 const char *suite_describe_scope(const struct suite *suite);
 /* Returns a clause such as "log-matching was violated in 3 runs". */
 const char *suite_describe_acceptance(const struct suite_accepted *accepted);
