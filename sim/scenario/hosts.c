@@ -153,6 +153,13 @@ const struct field client_fields[] = {
      .offset = offsetof(struct client_plan, hold_ns),
      .help = "how long a node without a leader holds this client's request and waits for one, as "
              "Consul and Nomad do; default: 0s"},
+    {.name = "expires_after",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, timeout_ns),
+     .given = offsetof(struct client_plan, expiry_given),
+     .help = "in a scenario with reads, the deadline of each request of a client that does not "
+             "wait for replies. Unlike \"timeout\", it does not change which node the client "
+             "asks; default: 1s"},
     {0},
 };
 
@@ -408,14 +415,24 @@ static const char *find_key_about_replies(const cJSON *client)
     return NULL;
 }
 
+/* Returns the first key that makes sense only in a scenario with reads. */
+static const char *find_key_for_reads(const struct client_plan *client)
+{
+    return client->keys_given ? "keys" : client->expiry_given ? "expires_after" : NULL;
+}
+
 static bool check_client(const struct reader *reader, const cJSON *value,
                          const struct client_plan *client)
 {
-    const char *given = client->keys_given ? "keys" : find_key_about_replies(value);
+    const char *for_reads = find_key_for_reads(client);
+    const char *given = for_reads ? for_reads : find_key_about_replies(value);
     const cJSON *retry_after = json_member(value, "retry_after");
     if (client_uses_topic(client) && given)
         return refuse_key(reader, json_member(value, given),
                           "this key applies only to a client with \"propose\" or \"read\"");
+    const cJSON *expiry = json_member(value, "expires_after");
+    if (expiry && client->listens)
+        return refuse_key(reader, expiry, "this client waits for replies, so use \"timeout\"");
     if (client->retries && !retry_after)
         return refuse_key(reader, json_member(value, "retries"),
                           "this key requires \"retry_after\"");
@@ -424,7 +441,8 @@ static bool check_client(const struct reader *reader, const cJSON *value,
     if (client->endpoints_given && !raft_set_count(&client->endpoints))
         return refuse_value(reader, json_member(value, "endpoints"), "expected at least one node");
     return client->timeout_ns > 0 ||
-           refuse_value(reader, json_member(value, "timeout"), "expected a time above 0");
+           refuse_value(reader, expiry ? expiry : json_member(value, "timeout"),
+                        "expected a time above 0");
 }
 
 static bool read_client(struct reader *reader, const cJSON *value, struct client_plan *client)
@@ -460,13 +478,12 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
     return check_client(reader, value, client);
 }
 
-/* Registers matter only to those who read them. */
-static bool check_keys(const struct reader *reader, const cJSON *clients)
+static bool check_keys_for_reads(const struct reader *reader, const cJSON *clients)
 {
     const struct client_plan *plan = reader->scenario->clients;
     for (const cJSON *client = clients->child; client; client = client->next, plan++)
-        if (plan->keys_given && !reader->scenario->any_reads)
-            return refuse_key(reader, json_member(client, "keys"),
+        if (find_key_for_reads(plan) && !reader->scenario->any_reads)
+            return refuse_key(reader, json_member(client, find_key_for_reads(plan)),
                               "this key requires a client with \"read\"");
     return true;
 }
@@ -484,5 +501,5 @@ bool read_clients(struct reader *reader, const cJSON *value, void *member)
     for (const cJSON *client = value->child; client && should_continue(reader, ok);
          client = client->next)
         ok &= read_client(reader, client, &scenario->clients[scenario->client_count++]);
-    return ok && check_keys(reader, value) && consumer_groups_set_up(reader, value);
+    return ok && check_keys_for_reads(reader, value) && consumer_groups_set_up(reader, value);
 }

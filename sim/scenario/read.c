@@ -255,8 +255,9 @@ static void listen_for_stalls(struct scenario *scenario)
         if (client_uses_topic(client) || client->listens)
             continue;
         client->listens = true;
-        client->timeout_ns =
-            client_timeout_ns(&scenario->nodes[1].host, &scenario->nodes[1].options);
+        if (!client->expiry_given)
+            client->timeout_ns =
+                client_timeout_ns(&scenario->nodes[1].host, &scenario->nodes[1].options);
     }
 }
 

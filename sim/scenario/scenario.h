@@ -76,7 +76,7 @@ struct client_plan {
     struct read_plan read;
     uint64_t
         keys; /* propose, read: its commands write, and its reads read, one of so many registers */
-    bool keys_given, timeout_given;
+    bool keys_given, timeout_given, expiry_given;
     bool placed;          /* it is in the network, beside the nodes in `near` */
     bool one_at_a_time;   /* propose: the next command is due so long after the last answer */
     bool listens;         /* it learns whom to ask from answers and silence, not at once */

@@ -284,7 +284,7 @@ static const char *describe_shared_deadline(const struct scenario *scenario)
         const struct client_plan *plan = &clients[number - 1];
         if (plan->listens)
             waiting = number;
-        else if (plan->kind == CLIENT_PROPOSES)
+        else if (plan->kind == CLIENT_PROPOSES && !plan->expiry_given)
             other = number;
     }
     if (!waiting || !other)

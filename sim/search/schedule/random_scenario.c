@@ -517,6 +517,24 @@ static void stop_clients_at(cJSON *plan, uint64_t until_ns)
                 put_value(part, "until", time_value(until_ns));
 }
 
+/* Latencies grow with a library's declared timeouts, but requests expire after 1 s by default. A
+ * read or write that has expired cannot show a stale read. */
+static void lengthen_client_deadlines(const struct schedule *schedule)
+{
+    const struct scenario *cluster = &schedule->draft->cluster;
+    uint64_t timeout_ns = swarm_timeout_ns(cluster);
+    if (!cluster->nodes[1].backend.declared.heartbeat_ns || timeout_ns <= NS_PER_S ||
+        !(cluster->any_reads || schedule->reads))
+        return;
+    cJSON *clients = json_member(schedule->plan, "clients");
+    for (uint32_t i = 0; i < cluster->client_count; i++) {
+        const struct client_plan *client = &cluster->clients[i];
+        if (!client_uses_topic(client) && !client->timeout_given && !client->expiry_given)
+            put_time(cJSON_GetArrayItem(clients, (int)i),
+                     client->listens ? "timeout" : "expires_after", 3 * timeout_ns);
+    }
+}
+
 /* Returns how long the run continues after the faults end. The time allows for reconnecting, for
  * elections, and for a Raft library that repairs a log by one entry per round trip. */
 static uint64_t recovery_period_ns(const struct scenario *cluster)
@@ -586,6 +604,7 @@ static cJSON *generate_schedule(struct schedule *schedule)
                                          : schedule->faults_ns + 3 * timeout_ns);
     if (asks)
         add_recovery_requests(schedule, silent);
+    lengthen_client_deadlines(schedule);
     if (schedule->has_recurring_faults && !schedule->writes)
         add_proposals_for_learners(schedule);
     uint64_t full_ns = round_down(schedule->faults_ns + recovery_period_ns(cluster), 5);
