@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 
 #define NOTE "The file's times are multiplied by "
@@ -71,10 +72,11 @@ static void describe_factor(struct json *json, const cJSON *key, double factor)
     replace_text(description, &text);
 }
 
-const char *time_scale_note(const char *description)
+const char *time_scale_factor(const char *description)
 {
     const char *note = strstr(description, NOTE);
-    return note ? note : "";
+    const char *factor = note ? note + strlen(NOTE) : "";
+    return str("%.*s", (int)strcspn(factor, " "), factor);
 }
 
 void time_scale_apply(struct json *json, uint64_t timeout_ns)

@@ -11,7 +11,7 @@
  * that a scenario saved from the tree is not scaled again. An invalid key is left for the reader to
  * refuse. */
 void time_scale_apply(struct json *json, uint64_t timeout_ns);
-/* Returns the sentence that time_scale_apply added to a description, or "". */
-const char *time_scale_note(const char *description);
+/* Returns the factor that time_scale_apply wrote into a description, such as "67", or "". */
+const char *time_scale_factor(const char *description);
 
 #endif

@@ -68,14 +68,14 @@ const char *describe_ignored_settings(const struct scenario *scenario, const cha
 static const char *left_out_text(const struct compare_report *report)
 {
     struct strs sentences = {0};
-    const char *scale = time_scale_note(report->variants[0].scenario.description);
+    const char *scale = time_scale_factor(report->variants[0].scenario.description);
     bool is_pair = report->runs->side_count == 2 && !report->axis_count;
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
         const struct scenario *scenario = &report->variants[i].scenario;
         const char *subject =
             is_pair ? str("%s's library", side_id(report, i)) : "In at least one row, the library";
         strs_add_once(&sentences, describe_ignored_settings(scenario, subject));
-        if (strcmp(time_scale_note(scenario->description), scale) != 0)
+        if (strcmp(time_scale_factor(scenario->description), scale) != 0)
             strs_add_once(&sentences, "Faults and latencies differ too, because \"" TIME_SCALE_KEY
                                       "\" scales them to each election timeout.");
         if (!is_pair && scenario->deployed) /* a pair lists its settings */

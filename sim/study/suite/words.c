@@ -6,6 +6,8 @@
 
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
+#include "sim/scenario/time_scale.h"
+#include "sim/search/schedule/schedule.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
@@ -145,6 +147,36 @@ static const char *describe_quick(const struct suite *suite)
     return IF(skipped.count, "Because of --quick, raftsim skipped %s.", strs_and(skipped));
 }
 
+static const char *scale_factor(const struct suite_case *one)
+{
+    return one->refusal ? "" : time_scale_factor(one->scenario.description);
+}
+
+static const char *describe_scaled_by(const struct suite *suite, const char *factor)
+{
+    uint64_t count = 0, trip_ns = 0, sync_ns = 0;
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++) {
+        if (strcmp(scale_factor(one), factor) != 0)
+            continue;
+        count++;
+        trip_ns = max_u64(trip_ns, 2 * swarm_latency_ns(&one->scenario));
+        sync_ns = max_u64(sync_ns, distribution_high(&one->scenario.fsync));
+    }
+    return str("The times of %s were multiplied by %s to suit the election timeout. A round trip "
+               "takes up to %s there, and a disk sync up to %s.",
+               str_counted(count, "scenario"), factor, str_span(trip_ns), str_span(sync_ns));
+}
+
+static const char *describe_scaling(const struct suite *suite)
+{
+    struct strs factors = {0}, sentences = {0};
+    for (uint32_t i = 0; i < suite->count; i++)
+        strs_add_once(&factors, scale_factor(&suite->cases[i]));
+    for (size_t i = 0; i < factors.count; i++)
+        strs_add(&sentences, describe_scaled_by(suite, factors.items[i]));
+    return strs_join(sentences, " ");
+}
+
 const char *suite_describe_unchecked(const struct suite_case *one)
 {
     static const char *const names[] = {
@@ -206,7 +238,7 @@ const char *suite_describe_scope(const struct suite *suite)
         if (suite->cases[i].swarm && suite->cases[i].scenario.objectives.count)
             strs_add(&tested, "Objectives were not checked in the swarm.");
     }
-    return SENTENCES(describe_deselected(suite), strs_join(tested, " "),
+    return SENTENCES(describe_deselected(suite), strs_join(tested, " "), describe_scaling(suite),
                      IF(added, "Added %s where a change or an objective was too close to call.",
                         str_counted(added, "seed")),
                      describe_quick(suite), describe_all_unchecked(suite));

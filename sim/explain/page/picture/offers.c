@@ -129,7 +129,7 @@ void add_what_if_menu(const struct page_source *source, cJSON *tree)
         KEY("position", position),
         KEY_IF(position, "idle", idle_action_json(source->report->run->cluster, position)),
         /* The page's times are already scaled, so a file must stop scaling before it takes one. */
-        KEY_IF(*time_scale_note(scenario->description), "edits",
+        KEY_IF(*time_scale_factor(scenario->description), "edits",
                settings_as_edits(scenario->file, &(struct settings){0})),
         KEY("until", runs_may_end_early(scenario)),
         KEY("lasts", microseconds_json(fault_length_ns(scenario))),
