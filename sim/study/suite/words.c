@@ -214,11 +214,10 @@ static const char *describe_all_unchecked(const struct suite *suite)
         for (uint32_t i = 0; i < suite->count; i++)
             if (strcmp(clauses[i], distinct.items[k]) == 0)
                 strs_add(&names, str_escaped(suite_name(&suite->cases[i])));
-        strs_add(&sentences,
-                 str("In %s, %s.",
-                     names.count > NAMES_MAX ? str_counted(names.count, "scenario")
-                                             : strs_and(names),
-                     distinct.items[k]));
+        strs_add(&sentences, str("In %s, %s.",
+                                 names.count > NAMES_MAX ? str_counted(names.count, "scenario")
+                                                         : strs_and(names),
+                                 distinct.items[k]));
     }
     free((void *)clauses);
     return strs_join(sentences, " ");
