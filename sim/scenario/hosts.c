@@ -114,6 +114,12 @@ const struct field client_fields[] = {
      .help = "the deadline of each request, including its retries. A request that "
              "times out may still take effect; default: 1s, or 1s more than the node's limit if "
              "request_timeout is set"},
+    {.name = "expires_after",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, expiry_ns),
+     .given = offsetof(struct client_plan, expiry_given),
+     .help = "in a scenario with reads, replaces the default of \"timeout\". Unlike that key, it "
+             "does not make the client wait for replies to choose a node"},
     {.name = "keys",
      .kind = FIELD_COUNT,
      .offset = offsetof(struct client_plan, keys),
@@ -153,13 +159,6 @@ const struct field client_fields[] = {
      .offset = offsetof(struct client_plan, hold_ns),
      .help = "how long a node without a leader holds this client's request and waits for one, as "
              "Consul and Nomad do; default: 0s"},
-    {.name = "expires_after",
-     .kind = FIELD_DURATION,
-     .offset = offsetof(struct client_plan, timeout_ns),
-     .given = offsetof(struct client_plan, expiry_given),
-     .help = "in a scenario with reads, the deadline of each request of a client that does not "
-             "wait for replies. Unlike \"timeout\", it does not change which node the client "
-             "asks; default: 1s"},
     {0},
 };
 
@@ -430,9 +429,8 @@ static bool check_client(const struct reader *reader, const cJSON *value,
     if (client_uses_topic(client) && given)
         return refuse_key(reader, json_member(value, given),
                           "this key applies only to a client with \"propose\" or \"read\"");
-    const cJSON *expiry = json_member(value, "expires_after");
-    if (expiry && client->listens)
-        return refuse_key(reader, expiry, "this client waits for replies, so use \"timeout\"");
+    if (client->expiry_given && !client->expiry_ns)
+        return refuse_value(reader, json_member(value, "expires_after"), "expected a time above 0");
     if (client->retries && !retry_after)
         return refuse_key(reader, json_member(value, "retries"),
                           "this key requires \"retry_after\"");
@@ -441,8 +439,7 @@ static bool check_client(const struct reader *reader, const cJSON *value,
     if (client->endpoints_given && !raft_set_count(&client->endpoints))
         return refuse_value(reader, json_member(value, "endpoints"), "expected at least one node");
     return client->timeout_ns > 0 ||
-           refuse_value(reader, expiry ? expiry : json_member(value, "timeout"),
-                        "expected a time above 0");
+           refuse_value(reader, json_member(value, "timeout"), "expected a time above 0");
 }
 
 static bool read_client(struct reader *reader, const cJSON *value, struct client_plan *client)
@@ -472,7 +469,9 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
     client->listens = !client_uses_topic(client) &&
                       (client->placed || client->one_at_a_time || find_key_about_replies(value));
     reader->scenario->any_calls |= reads || client->listens;
-    if (client->listens && !client->timeout_given && reader->scenario->node_count)
+    if (client->expiry_given && !client->timeout_given)
+        client->timeout_ns = client->expiry_ns;
+    else if (client->listens && !client->timeout_given && reader->scenario->node_count)
         client->timeout_ns = client_timeout_ns(&reader->scenario->nodes[1].host,
                                                &reader->scenario->nodes[1].options);
     return check_client(reader, value, client);

@@ -84,6 +84,7 @@ struct client_plan {
     uint32_t topic;       /* produce, consume: position in topics */
     uint32_t acks;        /* produce: enum acks */
     uint64_t timeout_ns;  /* an answer that is not there by then counts as lost */
+    uint64_t expiry_ns;   /* the default of timeout_ns, if expiry_given */
     uint64_t bytes;       /* of each command or record; 0: next to nothing */
     uint64_t give_up_ns;  /* produce: after so long its outcome is unknown for good */
     struct raft_set near; /* the nodes that it is beside; not placed: all */

@@ -1,8 +1,6 @@
 # Tests that a library's declared timeouts replace the scenario's timers, and that the suite scales to them.
 . tests/cli/lib/libraries.sh
 
-# Prints a sed script that declares timeouts. Arguments: minimum, maximum and heartbeat, in nanoseconds.
-declares() { echo "s/^    .crash = crash,/& .election_min_ns = $1, .election_max_ns = $2, .heartbeat_ns = $3,/"; }
 # Prints the trace hash of a run. Arguments: scenario and flags.
 trace_hash() { "$program" run "$@" -v 2>"$folder/err" | grep -o 'trace [0-9a-f]*' || echo "no run: $*"; }
 slow=$(declares 2e9 4e9 1e8)

@@ -404,7 +404,7 @@ class ScenarioBuilder:
         """Returns a random client that proposes, reads or produces, and notes in self.reads if it reads."""
         kinds = self.chance.choice([["propose"], ["propose"], ["read"], ["propose", "read"]]
                                    + [["produce"]] * (6 if self.topics else 0))
-        given: dict = dict.fromkeys(["propose", "read", "produce", "consume"])
+        given: dict = dict.fromkeys(["propose", "read", "produce", "consume", "expires_after"])
         if kinds == ["produce"]:
             timeout, give_up = self.random_range() if self.flip_coin(0.5) else (None, None)
             buffer = self.chance.choice([None, None, "80KiB", "2MiB"])
@@ -417,6 +417,8 @@ class ScenarioBuilder:
                 given["retry_after"] = f"{self.chance.randint(1, 500)}ms"
             else:
                 given |= dict.fromkeys(["retry_after", "retries"])
+        if kinds == ["propose", "read"]:
+            given["expires_after"] = "1000ms"
         self.reads |= "read" in kinds
         return self.random_object("client", given | ({} if "read" in kinds else {"keys": None}))
 

@@ -269,7 +269,8 @@ static cJSON *add_client(struct draft *draft, const char *kind, cJSON *work, uin
     uint64_t scale_ns = swarm_timeout_ns(&draft->cluster);
     const struct field *routing = field_find(client_fields, "endpoints");
     for (const struct field *field = client_fields; field < routing; field++)
-        if (once_in(draft, 4))
+        if (strcmp(field->name, "expires_after") != 0 &&
+            once_in(draft, 4)) /* "timeout" covers it */
             draft_randomise_field(draft, client, field, scale_ns);
     /* Each of the remaining keys makes a client wait for replies, so only one that already does
      * gets them. They move no other draw of the schedule. */

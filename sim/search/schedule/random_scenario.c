@@ -530,8 +530,7 @@ static void lengthen_client_deadlines(const struct schedule *schedule)
     for (uint32_t i = 0; i < cluster->client_count; i++) {
         const struct client_plan *client = &cluster->clients[i];
         if (!client_uses_topic(client) && !client->timeout_given && !client->expiry_given)
-            put_time(cJSON_GetArrayItem(clients, (int)i),
-                     client->listens ? "timeout" : "expires_after", 3 * timeout_ns);
+            put_time(cJSON_GetArrayItem(clients, (int)i), "expires_after", 3 * timeout_ns);
     }
 }
 

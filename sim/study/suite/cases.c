@@ -160,6 +160,13 @@ bool suite_case_lost_data(const struct suite_case *one)
     return false;
 }
 
+bool suite_case_is_partly_checked(const struct suite_case *one)
+{
+    return !one->refusal &&
+           (one->unchecked[TIMED_LIVENESS].why ||
+            (one->unchecked[TIMED_RECOVERY].why && one->scenario.nodes[1].backend.build));
+}
+
 bool suite_case_has_gain_to_keep(const struct suite_case *one)
 {
     return one->kind == SUITE_PASSED && one->save_command;

@@ -11,6 +11,8 @@ build_library()
     fi
     "${CC:-cc}" -shared -fPIC -I$example -include unistd.h -include signal.h -include locale.h -o "$folder/lib$1.so" "$folder/$1.c"
 }
+# Prints a sed script that declares timeouts. Arguments: minimum, maximum and heartbeat, in nanoseconds.
+declares() { echo "s/^    .crash = crash,/& .election_min_ns = $1, .election_max_ns = $2, .heartbeat_ns = $3,/"; }
 # Succeeds if libbug.so breaks a safety rule within 100 seeds. Arguments: rule, scenario file.
 libbug_breaks_rule()
 {
