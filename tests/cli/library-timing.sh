@@ -58,13 +58,13 @@ tells "  and the test shows how they were scaled" "3 scenarios were multiplied b
 test_library plain reads-in-a-storm --quick >"$folder/out"
 holds "a test that scales nothing does not mention it" lacks multiplied
 build_library hasty "$long"'
-s/^    node->host->wake\(node->sim, node->now_ns \+ wait_ns\);/if (node->state.role == RAFTSIM_CANDIDATE) wait_ns = node->host->random_between(node->sim, 5e8, 1e9);\n&/'
-test_library hasty transfer-under-load --runs 2 >"$folder/out"
+s/^    node->host->wake\(node->sim, node->now_ns \+ wait_ns\);/if (node->state.role == RAFTSIM_CANDIDATE || node->state.role == RAFTSIM_PRECANDIDATE) wait_ns = node->host->random_between(node->sim, 5e8, 1e9);\n&/'
+test_library hasty members-replaced --quick >"$folder/out"
 holds "a retry that is quicker than election_min fails" judged FAIL
-tells "  and the round trip shows why" "round trip takes up to 1.07 s"
-(cd "$folder" && test_library long --schedule 2 >out 2>err)
+tells "  and the round trip shows why" "round trip takes up to 2.01 s"
+(cd "$folder" && test_library long --schedule 1 >out 2>err)
 holds "the swarm's requests outlast its latencies" jq -e \
-    '.clients | length > 1 and all(.timeout or .expires_after == "60s")' "$folder/swarm-2.json"
+    '.clients | length > 1 and all(.timeout or .expires_after == "60s")' "$folder/swarm-1.json"
 
 plan reader '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "5ms"},
     "clients": [{"read": {"every": "50ms"}}], "timeline": [{"at": "1s", "do": "crash", "node": "leader"}]}'
@@ -88,4 +88,4 @@ expect "with that rule accepted, SIGTERM gives 143" 143 interrupted_by timeout "
 holds "  and the test is undecided" judged UNDECIDED interrupted
 expect "an interrupted test of the standard faults exits with 130" 130 interrupted_by ctrl-c \
     "$program" test --preset paper --runs 1000000 --jobs 1 --backend "$folder/libunsafe.so"
-holds "  and fails too" judged FAIL interrupted committed-on-quorum
+holds "  and fails too" judged FAIL interrupted "violated a safety rule"

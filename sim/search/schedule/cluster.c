@@ -181,6 +181,11 @@ bool swarm_is_quick(const struct scenario *cluster)
     uint64_t limit_ns = 3 * slow_of(cluster), syncs = syncs_of_votes(&cluster->nodes[1].host);
     uint64_t one_way_ns = swarm_latency_ns(cluster) + distribution_high(&cluster->step_time);
     uint64_t sync_ns = distribution_high(&cluster->fsync);
+    /* A preset's own delays suit its timers, but not always those that a library declares. */
+    if (cluster->nodes[1].backend.declared.heartbeat_ns) {
+        one_way_ns += distribution_high(&cluster->election_step);
+        sync_ns += cluster->nodes[1].host.snapshot.sync_ns;
+    }
     return max_u64(one_way_ns, sync_ns) <= limit_ns && 2 * one_way_ns + syncs * sync_ns <= limit_ns;
 }
 
