@@ -114,6 +114,12 @@ const struct field client_fields[] = {
      .help = "the deadline of each request, including its retries. A request that "
              "times out may still take effect; default: 1s, or 1s more than the node's limit if "
              "request_timeout is set"},
+    {.name = "expires_after",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, expiry_ns),
+     .given = offsetof(struct client_plan, expiry_given),
+     .help = "in a scenario with reads, replaces the default of \"timeout\". Unlike that key, it "
+             "does not make the client wait for replies to choose a node"},
     {.name = "keys",
      .kind = FIELD_COUNT,
      .offset = offsetof(struct client_plan, keys),
@@ -408,14 +414,23 @@ static const char *find_key_about_replies(const cJSON *client)
     return NULL;
 }
 
+/* Returns the first key that makes sense only in a scenario with reads. */
+static const char *find_key_for_reads(const struct client_plan *client)
+{
+    return client->keys_given ? "keys" : client->expiry_given ? "expires_after" : NULL;
+}
+
 static bool check_client(const struct reader *reader, const cJSON *value,
                          const struct client_plan *client)
 {
-    const char *given = client->keys_given ? "keys" : find_key_about_replies(value);
+    const char *for_reads = find_key_for_reads(client);
+    const char *given = for_reads ? for_reads : find_key_about_replies(value);
     const cJSON *retry_after = json_member(value, "retry_after");
     if (client_uses_topic(client) && given)
         return refuse_key(reader, json_member(value, given),
                           "this key applies only to a client with \"propose\" or \"read\"");
+    if (client->expiry_given && !client->expiry_ns)
+        return refuse_value(reader, json_member(value, "expires_after"), "expected a time above 0");
     if (client->retries && !retry_after)
         return refuse_key(reader, json_member(value, "retries"),
                           "this key requires \"retry_after\"");
@@ -454,19 +469,20 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
     client->listens = !client_uses_topic(client) &&
                       (client->placed || client->one_at_a_time || find_key_about_replies(value));
     reader->scenario->any_calls |= reads || client->listens;
-    if (client->listens && !client->timeout_given && reader->scenario->node_count)
+    if (client->expiry_given && !client->timeout_given)
+        client->timeout_ns = client->expiry_ns;
+    else if (client->listens && !client->timeout_given && reader->scenario->node_count)
         client->timeout_ns = client_timeout_ns(&reader->scenario->nodes[1].host,
                                                &reader->scenario->nodes[1].options);
     return check_client(reader, value, client);
 }
 
-/* Registers matter only to those who read them. */
-static bool check_keys(const struct reader *reader, const cJSON *clients)
+static bool check_keys_for_reads(const struct reader *reader, const cJSON *clients)
 {
     const struct client_plan *plan = reader->scenario->clients;
     for (const cJSON *client = clients->child; client; client = client->next, plan++)
-        if (plan->keys_given && !reader->scenario->any_reads)
-            return refuse_key(reader, json_member(client, "keys"),
+        if (find_key_for_reads(plan) && !reader->scenario->any_reads)
+            return refuse_key(reader, json_member(client, find_key_for_reads(plan)),
                               "this key requires a client with \"read\"");
     return true;
 }
@@ -484,5 +500,5 @@ bool read_clients(struct reader *reader, const cJSON *value, void *member)
     for (const cJSON *client = value->child; client && should_continue(reader, ok);
          client = client->next)
         ok &= read_client(reader, client, &scenario->clients[scenario->client_count++]);
-    return ok && check_keys(reader, value) && consumer_groups_set_up(reader, value);
+    return ok && check_keys_for_reads(reader, value) && consumer_groups_set_up(reader, value);
 }

@@ -76,7 +76,7 @@ struct client_plan {
     struct read_plan read;
     uint64_t
         keys; /* propose, read: its commands write, and its reads read, one of so many registers */
-    bool keys_given, timeout_given;
+    bool keys_given, timeout_given, expiry_given;
     bool placed;          /* it is in the network, beside the nodes in `near` */
     bool one_at_a_time;   /* propose: the next command is due so long after the last answer */
     bool listens;         /* it learns whom to ask from answers and silence, not at once */
@@ -84,6 +84,7 @@ struct client_plan {
     uint32_t topic;       /* produce, consume: position in topics */
     uint32_t acks;        /* produce: enum acks */
     uint64_t timeout_ns;  /* an answer that is not there by then counts as lost */
+    uint64_t expiry_ns;   /* the default of timeout_ns, if expiry_given */
     uint64_t bytes;       /* of each command or record; 0: next to nothing */
     uint64_t give_up_ns;  /* produce: after so long its outcome is unknown for good */
     struct raft_set near; /* the nodes that it is beside; not placed: all */

@@ -393,13 +393,15 @@ static bool may_remove_member(const struct schedule *schedule)
            can_auto_remove_members(&schedule->draft->cluster);
 }
 
-/* Returns true if elections can be relied on: links and disks are fast enough, and the election
- * timeout varies by at least 25 %. Fixed timeouts, such as KRaft's, may split the votes for
- * ever. */
-static bool can_elect_reliably(const struct draft *draft)
+const char *random_scenario_timing_obstacle(const struct scenario *cluster)
 {
-    const struct raft_options *options = &draft->cluster.nodes[1].options;
-    return draft_is_quick(draft) && options->election_max * 4 >= options->election_min * 5;
+    const struct raft_options *options = &cluster->nodes[1].options;
+    if (options->election_max == options->election_min)
+        return "a fixed election timeout may split the votes for ever";
+    if (!cluster->nodes[1].backend.build && options->election_max * 4 < options->election_min * 5)
+        return "the election timeout varies by less than 25 %";
+    return swarm_is_quick(cluster) ? NULL
+                                   : "the links or disks are too slow for the election timeouts";
 }
 
 /* Returns true if the cluster must recover after the faults. Recovery is not required if a
@@ -409,7 +411,7 @@ static bool can_elect_reliably(const struct draft *draft)
 static bool must_recover(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    return schedule->has_recurring_faults && can_elect_reliably(schedule->draft) &&
+    return schedule->has_recurring_faults && !random_scenario_timing_obstacle(cluster) &&
            (!may_remove_member(schedule) || schedule->stopped ||
             (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
 }
@@ -515,6 +517,23 @@ static void stop_clients_at(cJSON *plan, uint64_t until_ns)
                 put_value(part, "until", time_value(until_ns));
 }
 
+/* Latencies grow with a library's declared timeouts, but requests expire after 1 s by default. A
+ * read or write that has expired cannot show a stale read. */
+static void lengthen_client_deadlines(const struct schedule *schedule)
+{
+    const struct scenario *cluster = &schedule->draft->cluster;
+    uint64_t timeout_ns = swarm_timeout_ns(cluster);
+    if (!cluster->nodes[1].backend.declared.heartbeat_ns || timeout_ns <= NS_PER_S ||
+        !(cluster->any_reads || schedule->reads))
+        return;
+    cJSON *clients = json_member(schedule->plan, "clients");
+    for (uint32_t i = 0; i < cluster->client_count; i++) {
+        const struct client_plan *client = &cluster->clients[i];
+        if (!client_uses_topic(client) && !client->timeout_given && !client->expiry_given)
+            put_time(cJSON_GetArrayItem(clients, (int)i), "expires_after", 3 * timeout_ns);
+    }
+}
+
 /* Returns how long the run continues after the faults end. The time allows for reconnecting, for
  * elections, and for a Raft library that repairs a log by one entry per round trip. */
 static uint64_t recovery_period_ns(const struct scenario *cluster)
@@ -584,6 +603,7 @@ static cJSON *generate_schedule(struct schedule *schedule)
                                          : schedule->faults_ns + 3 * timeout_ns);
     if (asks)
         add_recovery_requests(schedule, silent);
+    lengthen_client_deadlines(schedule);
     if (schedule->has_recurring_faults && !schedule->writes)
         add_proposals_for_learners(schedule);
     uint64_t full_ns = round_down(schedule->faults_ns + recovery_period_ns(cluster), 5);
@@ -635,7 +655,7 @@ cJSON *random_scenario_generate(const struct swarm *swarm, uint64_t seed, bool b
             plan = generate_scenario_with_topics(&draft, swarm, seed, error);
         else if (generate_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
                                   error) &&
-                 (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft)))
+                 (attempt >= QUICK_ATTEMPTS || swarm_is_quick(&draft.cluster)))
             plan = generate_schedule(&(struct schedule){.draft = &draft,
                                                         .seed = seed,
                                                         .brief = brief,

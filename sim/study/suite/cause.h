@@ -4,6 +4,7 @@
 #ifndef SIM_STUDY_SUITE_CAUSE_H
 #define SIM_STUDY_SUITE_CAUSE_H
 
+#include "sim/explain/standstill.h"
 #include "sim/study/suite/cases.h"
 
 struct run_cause {
@@ -13,6 +14,10 @@ struct run_cause {
     bool loses;                             /* committed data */
     const struct judge *judge;              /* of a rule, message or crash */
     const struct expectation_result *check; /* the check that shows it, or NULL */
+    /* If a program answered "fail": the cause that its exit would have been without that answer.
+     * A flag for that cause accepts this one too. Otherwise the name is NULL. */
+    enum failure_cause exit_type;
+    const char *exit_name;
 };
 
 /* Belongs to the string scope, and points into the run. */
@@ -24,6 +29,10 @@ struct run_causes {
 /* Returns the causes of a run, of which the first decided its verdict; none if it passed. A check
  * is left out if the early end of the run or its lack of a leader explains it. */
 struct run_causes suite_run_causes(const struct run *run);
+/* Names each lack of a leader after its kind of end state, as in "no-leader=no-commit". */
+void suite_narrow_causes(struct run_causes causes, const struct standstill *standstill);
+/* Returns the cause's name for JSON and JUnit, which is the same for every lack of a leader. */
+const char *suite_cause_key(const struct run_cause *cause);
 /* Returns true if nothing was tested after a cause of this type. */
 bool suite_cause_ends_run(enum failure_cause type);
 /* Returns a clause such as "the check transfers.done failed". */
@@ -38,5 +47,11 @@ bool suite_accept(struct suite *suite, const char *argument, struct error *error
 struct suite_accepted *suite_find_acceptance(const struct suite *suite,
                                              const struct suite_case *one, enum failure_cause type,
                                              const char *name);
+/* The same for a cause of a run, which a wider flag may cover too. Its own flag comes first. */
+struct suite_accepted *suite_find_acceptance_of_cause(const struct suite *suite,
+                                                      const struct suite_case *one,
+                                                      const struct run_cause *cause);
+/* Returns a warning if the argument of --accept covers unrelated exits of a program, or "". */
+const char *suite_warn_of_wide_acceptance(const char *argument);
 
 #endif

@@ -5,6 +5,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/grid.h"
 #include "sim/study/suite/blocks.h"
+#include "sim/study/suite/cause.h"
 #include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/smallest.h"
@@ -41,8 +42,10 @@ static bool needs_look(const struct suite *suite, const struct suite_case *one)
 {
     if (one->kind == SUITE_SKIPPED)
         return one->unsuited || (!one->deselected && !settings_have_backend(suite->settings));
-    return one->kind < SUITE_AS_EXPECTED || suite_scenario_with_notes(one) ||
-           one->objectives.count || suite_case_improved(one);
+    /* The end of the page names the skipped checks, once for all scenarios. */
+    bool warns = one->kind < SUITE_AS_EXPECTED && one->kind != SUITE_PARTLY_CHECKED;
+    return warns || suite_scenario_with_notes(one) || one->objectives.count ||
+           suite_case_improved(one);
 }
 
 /* Beside blocks, a scenario that only has a warning would bury the causes. */
@@ -89,6 +92,7 @@ static void print_accepted(const struct suite *suite, bool brief, struct doc *do
             continue;
         const struct suite_case *one = suite_case_of(suite, known->job);
         DOC_SAY(doc, suite_describe_acceptance(known), .label = "ACCEPTED", .indent = 11);
+        DOC_SAY(doc, suite_warn_of_wide_acceptance(known->argument), .indent = 11);
         suite_command_line("again", suite_seed_command(suite, one, suite_seed_of(one, known->job)),
                            doc);
     }
