@@ -219,6 +219,11 @@ static bool takes_part(const struct standstill *standstill, uint32_t id)
            !node_is_bystander(standstill, id);
 }
 
+static bool has_committed_own_log(const struct node_facts *leader)
+{
+    return leader->commit == leader->last && leader->last_term == leader->term;
+}
+
 /* A leader that was just elected, after others had been, is one of a series. An election counts
  * only in the second half of the time without faults, in which the cluster should have settled. */
 static enum end_kind kind_of_leaders(const struct standstill *standstill)
@@ -235,7 +240,7 @@ static enum end_kind kind_of_leaders(const struct standstill *standstill)
         if (!takes_part(standstill, id))
             continue;
         if (leads && (has_lasted || wins <= 1))
-            return END_NO_COMMIT;
+            return has_committed_own_log(&node->facts) ? END_IDLE_LEADER : END_NO_COMMIT;
         if (leads || (node->wins && node->elected_ns > half_ns))
             kind = END_DEPOSED;
     }

@@ -10,6 +10,7 @@
 #define END_KINDS(X)                                                                               \
     X(NO_QUORUM, "no-quorum", "no quorum was running and connected")                               \
     X(NO_COMMIT, "no-commit", "a leader was in office, but could not commit")                      \
+    X(IDLE_LEADER, "idle-leader", "a leader had committed its whole log, but did not work")        \
     X(DEPOSED, "deposed", "elections were won, but no leader lasted")                              \
     X(NO_CAMPAIGN, "no-campaign", "the node with the newest log did not campaign")                 \
     X(NO_REQUEST, "no-request", "a candidate did not ask a voter")                                 \

@@ -376,6 +376,20 @@ static void note_timer(struct standstill *standstill, const struct step *step)
     node->deadline_own_ns = step->output->deadline_ns;
 }
 
+/* A sole voter can campaign, win and resign within one step, so that no change of role shows it. */
+static void note_brief_campaign(struct standstill *standstill, const struct step *step)
+{
+    const struct cluster_state *cluster = standstill->run->cluster;
+    const struct raft_view *view = cluster->nodes[step->id]->view;
+    struct standstill_node *node = &standstill->nodes[step->id];
+    if (step->input->kind != RAFT_START && view->term > node->term && view->vote == step->id &&
+        view->term > node->vote.term)
+        begin_round(
+            standstill,
+            &(struct record){.node = step->id, .term = view->term, .at_ns = cluster->now_ns});
+    node->term = view->term;
+}
+
 static void observe_step(void *state, uint32_t id, const struct raft_input *input,
                          const struct raft_output *output)
 {
@@ -392,6 +406,7 @@ static void observe_step(void *state, uint32_t id, const struct raft_input *inpu
         produce(standstill, &step, &output->messages[i]);
     if (received)
         handle_message(standstill, &step);
+    note_brief_campaign(standstill, &step);
     if (!is_writing(standstill, id)) {
         node->round.stored |= !node->round.crashed;
         end_writing(standstill, id, false);

@@ -91,6 +91,7 @@ struct standstill_node {
     uint64_t timeout_ns[STANDSTILL_CAMPAIGNS]; /* a ring of the latest */
     uint64_t postponed; /* how often a vote that it did not grant restarted its timer */
     uint64_t elected_ns;
+    uint64_t term; /* after its latest step */
     /* Its latest reason to restart the election timer: it started, campaigned, led, granted a vote
      * or heard from its leader. The second time is by its own clock, as is its timer's deadline. */
     uint64_t restart_ns, restart_own_ns, deadline_own_ns;

@@ -4,6 +4,8 @@
 paper='"raft": {"preset": "paper"}'
 plan calm "{\"duration\": \"1s\", \"cluster\": {\"nodes\": 1, $paper}}"
 plan pair "{\"duration\": \"5s\", \"cluster\": {\"nodes\": 3, $paper, \"overrides\": {\"n3\": {\"start\": \"never\"}}}}"
+plan transfer '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "timeline": [
+    {"at": "0s", "do": "isolate", "node": "n3"}, {"at": "2s", "do": "transfer", "to": "n3"}]}'
 plan failover '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"preset": "paper", "check_quorum": true}},
     "timeline": [{"at": "1s", "do": "crash", "node": "leader"}]}'
 # n1 has the newer log and n2 the newer term, so n1 wins only after it has learned that term.
@@ -31,6 +33,10 @@ first_waits='s/^    if \(votes \|\| node->changed_at > node->state.commit\)/if (
 wrong_term='s/\.kind = kind, \.peer = id,/& .term = node->state.term + 1,/'
 check_kind no-commit pair 'has committed up to 0' "$never_commits"
 check_kind no-campaign behind 'It did not campaign. It has followed no leader and granted no vote since' "$first_waits"
+check_kind idle-leader transfer 'has committed up to 1' 's/^    if \(node->now_ns >= node->transfer_ns \+ limit_ns\)/if (0)/'
+build_library buggy 's/^    node->state.role = RAFTSIM_LEADER;/become_follower(node, node->state.term, 0); return;/'
+"$program" test "$folder/calm.json" --backend "$folder/libbuggy.so" --set duration=5s >"$folder/out"
+holds "a sole voter that wins and resigns within one step has campaigned" eval 'says "It campaigned" && lacks "did not campaign"'
 if beyond_sample; then
     check_kind deposed pair 'and won' "$never_commits
 s/^    if \\(node->start.check_quorum && node->now_ns >= node->elected_ns \\+ limit_ns &&/if (1 ||/"
