@@ -32,6 +32,8 @@ ignores_term='s/^    if \(kind == RAFTSIM_PREVOTE\) \{/if (kind == RAFTSIM_PREVO
 first_waits='s/^    if \(votes \|\| node->changed_at > node->state.commit\)/if (votes \&\& node->last < 3)/'
 wrong_term='s/\.kind = kind, \.peer = id,/& .term = node->state.term + 1,/'
 check_kind no-commit pair 'has committed up to 0' "$never_commits"
+# The second leader lasts, so the first one's crash does not make this a series of leaders.
+check_kind no-commit failover 'has committed up to 0' "$never_commits"
 check_kind no-campaign behind 'It did not campaign. It has followed no leader and granted no vote since' "$first_waits"
 check_kind idle-leader transfer 'has committed up to 1' 's/^    if \(node->now_ns >= node->transfer_ns \+ limit_ns\)/if (0)/'
 build_library buggy 's/^    node->state.role = RAFTSIM_LEADER;/become_follower(node, node->state.term, 0); return;/'

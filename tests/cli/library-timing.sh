@@ -36,6 +36,9 @@ expect "a fixed timeout does not fail the swarm" 0 test_library fixed swarm --ru
 holds "  but the verdict names the skipped checks" judged WARN "$recovery and liveness were not checked" fixed
 test_library fixed swarm --runs 4 --format json >"$folder/out"
 holds "  and JSON does not call that green" json_has '.light == "amber" and .rows[0].verdict == "passed, checks skipped"'
+plan mine '{"duration": "10s", "cluster": {"nodes": 1}}'
+test_library fixed "$folder/mine.json" >"$folder/out"
+holds "a user's own scenario names its skipped check too" judged WARN "liveness was not checked"
 expect "links that are too slow do not fail it either" 0 test_library plain swarm --runs 2 --set network.latency=200ms
 holds "  and are named too" judged WARN "$recovery" "too slow"
 build_library narrow "$(declares 1e9 101e7 1e8)"
@@ -89,3 +92,7 @@ holds "  and the test is undecided" judged UNDECIDED interrupted
 expect "an interrupted test of the standard faults exits with 130" 130 interrupted_by ctrl-c \
     "$program" test --preset paper --runs 1000000 --jobs 1 --backend "$folder/libunsafe.so"
 holds "  and fails too" judged FAIL interrupted "violated a safety rule"
+build_library stuck 's/vote->index >= node->last/vote->index > node->last/'
+expect "an interrupted test exits with 130 after a deadlock" 130 interrupted_by ctrl-c \
+    "$program" test storm-of-cuts --runs 100000000 --jobs 1 --backend "$folder/libstuck.so"
+holds "  and fails too" judged FAIL interrupted
