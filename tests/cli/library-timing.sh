@@ -80,6 +80,15 @@ refused "it must be above 0" "above 0" run "$folder/reader.json" --set 'clients[
 refused "and needs reads" 'requires a client with "read"' run "$folder/reader.json" \
     --set 'clients=[{"propose": {"every": "1s"}, "expires_after": "1s"}]'
 
+# ---- a late node ----
+
+keeps_newer_log='s/at\(node, index\)->term == snapshot->body.log_term/at(node, index)->term >= snapshot->body.log_term/'
+late_node=(scenarios/library/snapshot-of-an-older-term.json --runs 4)
+build_library bug "$(declares 1e9 2e9 1e8); $keeps_newer_log"
+expect "long timers do not let a node return before the snapshot that it needs" 3 test_library bug "${late_node[@]}"
+build_library correct "$(declares 5e7 1e8 1e7)"
+expect "  and short timers do not end the run before it returns" 0 test_library correct "${late_node[@]}"
+
 # ---- interruptions ----
 
 beyond_sample || exit 0
