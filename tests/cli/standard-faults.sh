@@ -43,7 +43,7 @@ expect "the JSON has the same verdict" 1 test_etcd --settings two.yaml --format 
 holds "  and a command for each failed row" json_satisfies 'all(.rows[] | select(.verdict == "failed"); .replay | contains("explain"))'
 why=$(jq -r '.rows[0].replay' out)
 eval "$why --runs 1" >out 2>err
-tells "  which explains the harm" "without a leader"
+tells "  which explains the harm" "a cluster of 2 voters, which cannot survive any failure"
 
 # ---- values that the settings file omits ----
 
