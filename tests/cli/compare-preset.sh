@@ -18,7 +18,7 @@ holds "  and a row per fault" assert_comparison_json "d['verdict'] == rows['cras
 holds "  and a list of unjudged settings" assert_comparison_json "d['not_judged'] == []"
 why=$(python3 -c "import json; print(json.load(open('out'))['faults'][0]['why'])")
 eval "$why --runs 1" >out 2>err
-tells "  whose command explains the harm" "without a leader"
+tells "  whose command explains the harm" "a cluster of 1 voter, which cannot survive any failure"
 expect "a missed objective fails an unchanged cluster" 1 compare_etcd_settings three logs --runs 2 --objective 'client.wait_ms.max<=1s'
 holds "  and leads the answer" judged FAIL client.wait_ms.max
 expect "a summary that cannot be written has its own status" 74 compare_etcd_settings one one "${once[@]}" --summary /dev/full
