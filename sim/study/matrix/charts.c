@@ -160,6 +160,7 @@ static struct axis parameter_axis(struct canvas *canvas)
     double margin = span > 0 ? span / 30 : 1;
     const char *title = str_shortened(parameter->title, NAME_COLUMNS - 10);
     return (struct axis){.label = scale->is_percent ? str("%s (%%)", title) : title,
+                         .percent = scale->is_percent,
                          .time = scale->is_time,
                          .log = log,
                          .whole = whole,
