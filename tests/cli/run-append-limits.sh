@@ -31,12 +31,12 @@ too_slow="rabbitmq openraft kraft-3.9 kraft-4.0 kraft-4.1"
 declare -A exceptions=([tcp]="$too_slow nuraft ratis" [messages]="$too_slow hashicorp-1.6 nomad-1.8")
 for preset in $("$program" list presets --format json | jq -r '.[].name | select(. != "paper")'); do
     for transport in tcp messages; do
-        flags=(--set network.transport=$transport)
+        flags=(--set "network.transport=$transport")
         if [[ " ${exceptions[$transport]} " == *" $preset "* ]]; then
-            holds "$preset over $transport: the follower stays behind, as the manual says" stays_behind $preset "${flags[@]}"
+            holds "$preset over $transport: the follower stays behind, as the manual says" stays_behind "$preset" "${flags[@]}"
             flags+=(--set network.bandwidth=1Gbit/s)
         fi
-        holds "$preset over $transport: the follower catches up" catches_up $preset "${flags[@]}"
+        holds "$preset over $transport: the follower catches up" catches_up "$preset" "${flags[@]}"
     done
 done
 
@@ -44,7 +44,7 @@ done
 
 build_library minimal ''
 for transport in tcp messages; do
-    on=(--set network.transport=$transport)
+    on=(--set "network.transport=$transport")
     holds "$transport: 256 KiB are five commands of 50 kB" is_limited_to 5 nats "${on[@]}"
     holds "$transport: a KRaft fetch is limited too" \
         [ "$(hash_of kraft-4.3 "${on[@]}")" != "$(hash_of kraft-4.3 "${on[@]}" --set cluster.raft.max_entries=0)" ]

@@ -16,7 +16,7 @@ CLIENTS = ("propose", "read", "acks=all", "acks=1", "acks=0", "consume")
 
 
 def raft_scenario(chance: random.Random, kind: str) -> Json:
-    workload = {"every": chance.choice(["100ms", "500ms"]), "ask": chance.choice(["leader", "same", "any"])}
+    workload: Json = {"every": chance.choice(["100ms", "500ms"]), "ask": chance.choice(["leader", "same", "any"])}
     client: Json = {kind: workload, "timeout": chance.choice(["1s", "5s", "15s"])}
     client |= chance.choice([{}, {"reconnect": "1s"}, {"reconnect": "0s", "retry_after": "100ms"}])
     if kind == "propose":
@@ -36,8 +36,9 @@ def kafka_scenario(chance: random.Random, kind: str) -> Json:
 
 def random_scenario(chance: random.Random, kind: str) -> Json:
     raft = kind in ("propose", "read")
-    fault = {"at": "20s", "node": "leader" if raft else "partition-leader:orders/0"}
-    fault |= chance.choice([{"do": "crash", "power": True}, {"do": "crash", "power": True}, {"do": "destroy"}])
+    fault: Json = {"at": "20s", "node": "leader" if raft else "partition-leader:orders/0"}
+    power_failure: Json = {"do": "crash", "power": True}
+    fault |= chance.choice([power_failure, power_failure, {"do": "destroy"}])
     if chance.random() < 0.75:
         fault["for"] = f"{chance.choice([1, 2, 4, 9, 15, 40])}s"
     return (raft_scenario if raft else kafka_scenario)(chance, kind) | {"duration": "100s", "timeline": [fault]}
