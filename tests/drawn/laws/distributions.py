@@ -78,7 +78,7 @@ def repeated_fault_is_alike(case: Case) -> Iterator[str]:
     """The only fault, repeated long after it ended, gives the same longest failover, longest wait and harms.
 
     The harms may differ if one fault causes two outages or unnecessary elections.
-    docs/measures.md: "Frequent short outages are a harm too: at least four"
+    docs/measures.md: "Four or more short outages in quick succession are a harm too"
     reports/methods.md: "Raft or one partition has four unnecessary elections in an hour"
     """
     fault, *others = case.incident["timeline"]
