@@ -235,7 +235,7 @@ struct step {
     struct vote_round *round;            /* to which that message belongs, or NULL */
 };
 
-/* A library that waits for its disk itself asks for votes when it is told of the write, and may
+/* A library that waits for its disk itself asks for votes once the write is done, and may
  * have begun another round by then. */
 static struct vote_round *round_of_request(struct standstill_node *node, const struct step *step,
                                            const struct raft_message *request)

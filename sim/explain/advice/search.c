@@ -584,8 +584,9 @@ static bool is_check_worse(const struct expectation_result *before,
     return !after->got.known || fabs(after->got.number - limit) > fabs(before->got.number - limit);
 }
 
-/* Runs `changed` in search->run, to compare its checks with those of `own`. A fix may leave a later
- * fault without a target. That would stop the run before its checks, so the fault is skipped. */
+/* Runs `changed` in search->run, so that the caller can compare its checks with the run `own`.
+ * A fix may leave a later fault without a target. That would stop the run before its checks, so the
+ * fault is skipped. */
 static void rerun_for_checks(struct search *search, const struct run *own, struct scenario *changed)
 {
     struct trials *trials = &search->advice->trials;
