@@ -19,6 +19,8 @@ ln -s "$(realpath "$RAFTSIM")" "$build/raftsim"
 with_program() { make --no-print-directory BUILD="$build" --assume-old="$build/raftsim" "$@"; }
 holds "help lists every target" lists_every_target
 holds "help fits 80 columns" fits <(make --no-print-directory help)
+holds "help ends with the main targets" diff <(echo Main setup sim plot report check regress playground install) \
+    <(make --no-print-directory help | tail -n 9 | cut -d ' ' -f 1 | paste -sd ' ')
 sets_up() # how setup is run, then words of make
 {
     local command=$1
@@ -74,6 +76,20 @@ HOME=$folder holds "  or a ~ that the shell has left" with_program sim SCENARIO=
 holds "sim says the real exit status" fails_with 2 sim SCENARIO=no-such-scenario.json
 echo '{' >"$folder/broken.json"
 holds "sim refuses a broken scenario with status 2" fails_with 2 sim SCENARIO="$folder/broken.json"
+
+warns() # how many warnings there are, then words of make: it succeeds
+{
+    with_program "${@:2}" >"$folder/log" 2>"$folder/err" && test "$(grep -c '^warning: make ' "$folder/err")" -eq "$1"
+}
+holds "sim warns that it ignores SEEDS, and still passes" warns 1 sim SEEDS=1..100
+holds "  and names the target that reads it" complained 'ignores SEEDS; use make report'
+holds "  or still fails" fails_with 2 sim SCENARIO="$folder/broken.json" SEEDS=1..100
+holds "sim warns of MATRIX too" warns 2 sim SEEDS=1..100 MATRIX=cluster.nodes=3,5
+holds "after setup, sim warns once" warns 1 setup sim SEEDS=1..100 MAKE="make --assume-old=$build/raftsim"
+SEEDS=1..100 holds "a variable of the environment causes no warning" warns 0 sim
+would_warn() { with_program --dry-run "$@" | grep -c 'warning: make '; }
+holds "plot warns as sim does" test "$(would_warn plot MATRIX=cluster.nodes=3,5)" -eq 1
+holds "neither warns if report is a goal too" test "$(would_warn sim plot report SEEDS=1..100)" -eq 0
 
 conformance=$(dirname "$(realpath "$RAFTSIM")")/conformance
 refuses_vectors() # folder: of conformance vectors
