@@ -65,7 +65,7 @@ static const char *verdict_text(const struct head *head)
 static void print_verdict(const struct head *head, struct doc *doc)
 {
     const char *name = judgement_word_name(head->judgement.word), *reason = verdict_text(head);
-    enum paint paint = light_paint(judgement_word_light(head->judgement.word));
+    enum paint paint = light_paint(judgement_light(&head->judgement));
     must(*reason);
     if (doc->format == DOC_HTML)
         doc_print(doc, "<p class=\"verdict %s\"><strong>%s</strong> <span>%s</span></p>\n",

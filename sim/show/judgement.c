@@ -34,6 +34,12 @@ enum light judgement_word_light(enum judgement_word word)
     return words[word].light;
 }
 
+enum light judgement_light(const struct judgement *judgement)
+{
+    enum light light = judgement_word_light(judgement->word);
+    return light == LIGHT_GREEN && judgement->has_warning ? LIGHT_AMBER : light;
+}
+
 struct judgement judgement_of(enum judgement_word word, const char *reason)
 {
     return (struct judgement){.word = word, .reason = str("%s", reason)};

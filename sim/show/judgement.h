@@ -29,6 +29,7 @@ void subjects_add(struct subjects *list, struct subject subject);
 
 struct judgement {
     enum judgement_word word;
+    bool has_warning; /* BETTER and SAME say nothing about problems that A has too */
     /* Plain text, with the value and the limit: "failover took 8.4 s; the objective is 5 s". */
     const char *reason;
     struct subject subject; /* what decided it */
@@ -53,6 +54,8 @@ struct cJSON *tree_of_judgement(struct judgement judgement);
 enum judgement_word judgement_word_for(int exit_status, enum light light);
 const char *judgement_word_name(enum judgement_word word);
 enum light judgement_word_light(enum judgement_word word);
+/* Returns the colour of the word, but amber instead of green if there is a warning. */
+enum light judgement_light(const struct judgement *judgement);
 
 /* A reason is a clause or whole sentences. Returns it with a full stop at its end. */
 const char *with_full_stop(const char *reason);

@@ -172,8 +172,11 @@ struct judgement matrix_judgement(const struct matrix *matrix)
         return judgement;
     enum verdict verdict =
         report->judged ? compare_worst_run(report->runs) : matrix_verdict(matrix);
-    if (report->judged && verdict == VERDICT_PASS)
-        return judge_against_original(matrix);
+    if (report->judged && verdict == VERDICT_PASS) {
+        judgement = judge_against_original(matrix);
+        judgement.has_warning = matrix_light(matrix) != LIGHT_GREEN;
+        return judgement;
+    }
     /* If only A failed in this way, no row tells it. */
     judgement = verdict == matrix_verdict(matrix) ? judge_worst_rows(matrix)
                                                   : judge_failed_runs(report, verdict);

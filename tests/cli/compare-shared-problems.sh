@@ -1,0 +1,33 @@
+# A comparison is not green if B has a problem, even if A has it too.
+. tests/cli/lib/claims.sh
+
+plan raft '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+    "clients": [{"propose": {"every": "100ms"}}], "timeline": [{"at": "4s", "do": "crash", "node": "leader"}]}'
+plan kafka '{"duration": "30s", "cluster": {"nodes": 4, "controllers": 1, "raft": {"preset": "kraft-3.9"}},
+    "topics": [{"name": "t", "partitions": 3, "replication_factor": 3}],
+    "clients": [{"produce": {"topic": "t", "every": "200ms"}}], "timeline": [{"at": "8s", "do": "crash", "node": "n2"}]}'
+same=(--set cluster.raft.pre_vote=true --runs 20)
+missed=(--objective 'client.wait_ms<=100ms')
+coloured() # colour's number, word, words of compare: a terminal begins with that word in that colour
+{
+    "$program" compare "${@:3}" --color always | head -n 1 | grep -aE $'\e'"\\[([0-9]+;)?$1m$2"
+}
+green=32 amber=33
+
+holds "two sound sides are green" coloured $green SAME "$folder/raft.json" "${same[@]}"
+holds "two sides that miss an objective are amber" coloured $amber SAME "$folder/raft.json" "${same[@]}" "${missed[@]}"
+expect "  and exit with 0" 0 "$program" compare "$folder/raft.json" "${same[@]}" "${missed[@]}" \
+    --out "$folder/page" --summary "$folder/summary.md"
+opening='both sides miss an objective. Under B, all 20 runs missed'
+holds "  the verdict begins with that objective" said "^SAME  $opening"
+holds "  also on the page, which is amber" grep -q "class=\"verdict warned\"><strong>SAME</strong> <span>$opening" "$folder/page/index.html"
+holds "  and whose first card is the objective" test "$(grep -oE '>(Objective|Harm|Convergence)<' "$folder/page/index.html" | head -n 1)" = '>Objective<'
+holds "  and in Markdown" grep -q '^\*\*SAME\*\* both sides miss an objective' "$folder/summary.md"
+holds "a gain that still misses the objective is amber" coloured $amber 'BETTER.*both sides miss' \
+    "$folder/raft.json" --both network.latency=80ms --set network.latency=1ms --runs 100 "${missed[@]}"
+holds "so is a miss with topics" coloured $amber 'SAME.*both sides miss' \
+    "$folder/kafka.json" --set cluster.nodes=4 --runs 20 "${missed[@]}"
+holds "so is a harm of both sides" coloured $amber SAME "$folder/raft.json" "${same[@]}" \
+    --both 'timeline=[{"at": "4s", "do": "crash", "node": ["n1", "n2"], "for": "40s"}]' --both duration=60s
+holds "so is a study whose rows all miss" coloured $amber SAME "$folder/raft.json" --runs 20 \
+    --matrix network.latency=2000us,2001us --both network.latency=2ms "${missed[@]}"
