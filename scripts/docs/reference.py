@@ -120,4 +120,25 @@ def action_sections(program: str) -> list[str]:
     return lines
 
 
-WRITERS: dict[str, Callable[[str], list[str]]] = {"keys": key_tables, "actions": action_sections}
+def preset_settings(preset: Tree) -> list[str]:
+    """Returns a list item with the real settings that raftsim reads, and one for each default of the preset."""
+    names = [f"`{line.split(': ')[0]}`" for line in preset.get("settings_checked_in", [])]
+    lines = [f"- Settings: {', '.join(names)}"] if names else []
+    for line in preset.get("its_own_options", []):
+        default, options = line.rsplit(" -> ", 1)
+        lines.append(f"- {escape_markdown(default)} → {escape_markdown(options)}")
+    return lines
+
+
+def setting_lists(program: str) -> list[str]:
+    """Returns the Markdown lines that list each preset's real settings. Presets with the same list share it."""
+    presets: dict[tuple[str, ...], list[str]] = {}
+    for row in run_json(program, "list", "presets", "--format", "json"):
+        preset = run_json(program, "list", "presets", row["name"], "--format", "json")
+        presets.setdefault(tuple(preset_settings(preset)), []).append(f"`{row['name']}`")
+    return [line for items, names in presets.items() for line in (f"**{', '.join(names)}**", "", *items, "")]
+
+
+WRITERS: dict[str, Callable[[str], list[str]]] = {
+    "keys": key_tables, "actions": action_sections, "settings": setting_lists,
+}

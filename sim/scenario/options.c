@@ -423,10 +423,12 @@ static const struct option options_table[] = {
     LIMIT("max_inflight", INFLIGHT_MAX, MEMBER(raft.inflight_max),
           "maximum number of unacknowledged appends per follower; 0 means no limit",
           .field.exercise = &backlog, NOT_IN_KRAFT(NULL)),
-    LIMIT("max_entries", INFLIGHT_MAX, MEMBER(raft.entries_max),
-          "maximum number of entries per append, in place of the preset's limit; 0 means no limit "
-          "except that of the connection model",
-          .field.exercise = &backlog),
+    LIMIT(
+        "max_entries", INFLIGHT_MAX, MEMBER(raft.entries_max),
+        "maximum number of entries per append; replaces the preset's limit. 0 means no limit, but "
+        "over tcp, etcd's connections still cap an append at 1 MiB, and those of hashicorp and "
+        "vault at 64 entries",
+        .field.exercise = &backlog),
     SPECIAL("tick_phase", APPLY(apply_tick_phase),
             "offset of the node's ticks within the tick interval, as a duration or \"random\"",
             NOT_IN_KRAFT(has_ticks)),
