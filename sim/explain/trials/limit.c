@@ -77,6 +77,15 @@ uint64_t reading_amount(const struct missed_limit *limit, const struct reading *
     return max_u64((uint64_t)(fmax(amount, 0) * (double)NS_PER_MS), !reading->meets);
 }
 
+static const char *amount_text(const struct missed_limit *limit, struct value value)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    bool known = expectation_resolve(limit->check, &ref, &statistic);
+    must(known);
+    return str("%s", value_text(ref.metric, statistic, value, limit->bound).text);
+}
+
 const char *reading_text(const struct missed_limit *limit, const struct reading *reading)
 {
     double number = reading->value.number;
@@ -85,7 +94,5 @@ const char *reading_text(const struct missed_limit *limit, const struct reading 
     bool rounds_to_limit = limit->is_time && !reading->meets && number > limit->bound->number &&
                            strcmp(str_span_ms(number), str_span_ms(limit->bound->number)) == 0;
     return str("%s%s", reading->at_least ? "at least " : IF(rounds_to_limit, "just over "),
-               limit->is_time        ? str_span_ms(number)
-               : limit->bound->share ? str("%s %%", str_number(100 * number, 2))
-                                     : str_number(number, 4));
+               limit->is_time ? str_span_ms(number) : amount_text(limit, reading->value));
 }

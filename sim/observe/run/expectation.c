@@ -5,6 +5,7 @@
 
 #include "sim/base/hint.h"
 #include "sim/base/paths.h"
+#include "sim/base/share.h"
 #include "sim/base/statistics.h"
 #include "sim/base/str.h"
 #include "sim/observe/harms/harm.h"
@@ -57,15 +58,20 @@ enum unit unit_of_statistic(const struct metric *metric, const char *statistic)
     return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;
 }
 
-void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
-                struct value value)
+struct short_text value_text(const struct metric *metric, const char *statistic, struct value value,
+                             const struct bound *limit)
 {
+    enum unit unit = unit_of_statistic(metric, statistic);
+    enum share_notation notation = limit->share ? SHARE_AS_PERCENT : SHARE_AS_FRACTION;
     if (!value.known)
-        snprintf(text, size, "null");
-    else if (unit_of_statistic(metric, statistic) == UNIT_MS)
-        snprintf(text, size, "%s ms", short_number(value.number, 1).text);
-    else
-        snprintf(text, size, "%s", short_number(value.number, 6).text);
+        return (struct short_text){"null"};
+    if (unit == UNIT_FRACTION)
+        return short_share(value.number, notation, limit->number);
+    if (unit != UNIT_MS)
+        return short_number(value.number, 6);
+    struct short_text time;
+    snprintf(time.text, sizeof time.text, "%.30s ms", short_number(value.number, 1).text);
+    return time;
 }
 
 struct episodes_metric episodes_metric(const char *metric)

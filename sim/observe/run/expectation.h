@@ -42,9 +42,10 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
                    struct value value);
 /* Returns the metric's unit, or UNIT_COUNT if the statistic is "count". It may be NULL. */
 enum unit unit_of_statistic(const struct metric *metric, const char *statistic);
-/* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". */
-void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
-                struct value value);
+/* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". A share is written
+ * in the notation of its `limit`, with enough digits to show on which side of it it lies. */
+struct short_text value_text(const struct metric *metric, const char *statistic, struct value value,
+                             const struct bound *limit);
 /* Returns why a metric has no value, such as "no failover happened". `elections` is the number of
  * failovers or startup elections that the metric covers. `unended` is true if some of those
  * elections have not ended. */

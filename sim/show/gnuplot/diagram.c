@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/share.h"
 #include "sim/show/gnuplot/labels.h"
 #include "sim/show/results.h"
 
@@ -181,7 +182,7 @@ double axis_relative_position(const struct axis *axis, double value)
 const char *axis_value_text(const struct axis *axis, double value)
 {
     return axis->time    ? str_span_ms(value)
-           : axis->share ? str("%s %%", str_number(100 * value, 2))
+           : axis->share ? str_percent(value)
                          : str_number(value, 4);
 }
 

@@ -5,6 +5,7 @@
 
 #include "sim/base/html.h"
 #include "sim/base/paths.h"
+#include "sim/base/share.h"
 #include "sim/show/gnuplot/diagram.h"
 
 /* The minimum distance between tooltip points of a dense curve, as a share of the plot area. */
@@ -18,9 +19,9 @@ static const char *axis_value(const struct axis *axis, double value)
         return "unknown";
     if (axis->time || axis->share)
         return axis_value_text(axis, value);
-    double shown = axis->tail ? 100 - 100 * pow(10, -value) : value;
-    return str("%s%s", str_number(shown, value < 1 ? 4 : 2),
-               IF(axis->tail || axis->percent, " %%"));
+    if (axis->tail || axis->percent)
+        return str_percent(axis->tail ? 1 - pow(10, -value) : value / 100);
+    return str_number(value, value < 1 ? 4 : 2);
 }
 
 /* Returns a tooltip, such as "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
+#include "sim/base/share.h"
 #include "sim/show/grid.h"
 #include "sim/study/change/change.h"
 #include "sim/study/change/named.h"
@@ -49,6 +50,8 @@ const char *metric_amount(const struct metric *metric, double amount)
 {
     if (isinf(amount))
         return fixed(amount, 0);
+    if (metric->unit == UNIT_FRACTION)
+        return str("%s", short_share(amount, SHARE_AS_FRACTION, 0).text);
     return metric->unit == UNIT_MS ? str_span_ms(amount) : str_number(amount, 4);
 }
 
@@ -56,7 +59,7 @@ const char *compared_amount(const struct comparison *c, double amount)
 {
     if (!c->tolerance.of_failures)
         return metric_amount(compared_metric(c), amount);
-    return str("%s %%", str_number(100 * amount, amount < .001 ? 4 : amount < .1 ? 2 : 1));
+    return str_percent(amount);
 }
 
 const char *plain_name(const struct comparison *c)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
+#include "sim/base/share.h"
 #include "sim/study/compare/cards.h"
 #include "sim/study/compare/figures.h"
 
@@ -98,8 +99,7 @@ static const char *first_term_text(const struct results *results, const struct r
     uint64_t won = results->first_terms.elections, first = results->first_terms.won;
     if (!won || (results->only_cold_starts && !other->only_cold_starts))
         return "none";
-    double percent = 100 * (double)first / (double)won;
-    return str("%s %%", percent > 99.9 && first < won ? ">99.9" : str_number(percent, 1));
+    return str_percent((double)first / (double)won);
 }
 
 static const char *terms_text(const struct results *results)

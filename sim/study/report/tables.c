@@ -2,6 +2,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/share.h"
 #include "sim/study/compare/cards.h"
 #include "sim/study/report/parts.h"
 
@@ -88,7 +89,7 @@ static void add_rate(struct grid *grid, const struct run_hits *sums, const struc
 {
     struct confidence rate = hit_rate_interval(sums);
     GRID_CELL(
-        grid, str("%s %%", str_number(100 * (double)sums->hits / (double)sums->count, 2)),
+        grid, str_percent((double)sums->hits / (double)sums->count),
         .below = grid_interval(doc, str_number(100 * rate.low, 2), str_number(100 * rate.high, 2)));
 }
 
