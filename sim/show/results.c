@@ -451,6 +451,14 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
                                   (double)count.least + bounds.high / (double)runs};
 }
 
+/* With topics, the box of term churn counts the partitions' leader changes, unless only the Raft
+ * leader changed. */
+static const struct leader_results *churned_leaders(const struct results *results)
+{
+    bool only_raft = results->raft.changes.total && !results->partitions.changes.total;
+    return only_raft ? &results->raft : &results->partitions;
+}
+
 const char *results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
@@ -464,7 +472,7 @@ const char *results_main_value(const struct results *results, enum result_kind k
     if (kind == RESULT_FAILOVER)
         return cause ? result_time_text(results->run_failover.p50) : "none";
     return results->topics
-               ? mean_per_run(results, results->partitions.changes.total, "leader change")
+               ? mean_per_run(results, churned_leaders(results)->changes.total, "leader change")
                : mean_terms(results);
 }
 
@@ -490,12 +498,15 @@ static const char *convergence_caption(const struct results *results)
 static const char *churn_caption(const struct results *results)
 {
     const struct result_count count =
-        results->topics ? results->partitions.changes : results->terms;
+        results->topics ? churned_leaders(results)->changes : results->terms;
     const char *scope = results->runs == 1 ? "in the run"
                                            : str("mean of %s runs; worst %s",
                                                  str_count(results->runs), str_count(count.most));
+    const char *of_raft = IF(results->partitions.changes.total && results->raft.changes.total,
+                             "; %s%s", leader_prefix(results, &results->raft),
+                             mean_per_run(results, results->raft.changes.total, "change"));
     return results->topics
-               ? str("partitions: %s", scope)
+               ? str("%s%s%s", leader_prefix(results, churned_leaders(results)), scope, of_raft)
                : str("%s%s", scope, IF(results->runs == 1, "%s", term_churn_details(results)));
 }
 

@@ -7,9 +7,46 @@
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/sweep/page.h"
 
+#define FAILOVER_METRIC "failover.total_ms"
+#define TERMS_METRIC "terms.begun"
+
 struct card_side card_side_of_sweep(const struct sweep *sweep)
 {
     return (struct card_side){&sweep->results, &sweep->objectives, sweep};
+}
+
+static bool has_action_after_cold_start(const struct results *results,
+                                        const struct scenario *scenario)
+{
+    if (results->raft.unconverged || results->partitions.unconverged)
+        return false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        if (!item->at_given ||
+            value_ms(distribution_median(&item->at)).number > results->cold_starts.p50.ms)
+            return true;
+    }
+    return false;
+}
+
+bool is_about_cold_start(const struct subject *subject, const struct results *results,
+                         const struct scenario *scenario)
+{
+    if (results_main_failover(results))
+        return false;
+    return (subject->measure && starts_with(subject->measure, "startup.")) ||
+           !has_action_after_cold_start(results, scenario);
+}
+
+struct subject subject_of_page(struct subject of_verdict, const struct results *results,
+                               const struct scenario *scenario)
+{
+    if (of_verdict.kind != SUBJECT_NONE || is_about_cold_start(&of_verdict, results, scenario))
+        return of_verdict;
+    return (struct subject){.kind = SUBJECT_METRIC,
+                            .measure = results_main_failover(results) ? FAILOVER_METRIC
+                                       : results->waits.count         ? RESULTS_WAIT
+                                                                      : TERMS_METRIC};
 }
 
 struct web_number objective_on_card(const struct objective_answer *answer)
@@ -109,16 +146,17 @@ static bool have_same_figures(const struct web_tile *one, const struct web_tile 
     return true;
 }
 
-/* Returns the card of the metric whose change decided a comparison, or NULL if it has none. */
-static struct web_tile *card_of_changed_metric(const struct subject *subject,
-                                               struct web_tile cards[RESULT_KINDS],
-                                               struct web_tile *wait)
+/* Returns the card of a subject that is a metric, or NULL if it has none. */
+static struct web_tile *card_of_metric(const struct subject *subject,
+                                       struct web_tile cards[RESULT_KINDS], struct web_tile *wait)
 {
     if (subject->kind != SUBJECT_METRIC)
         return NULL;
     if (metric_list_contains("failover* partition*", subject->measure) &&
         ends_with(subject->measure, ".total_ms"))
         return &cards[RESULT_FAILOVER];
+    if (strcmp(subject->measure, TERMS_METRIC) == 0)
+        return &cards[RESULT_CHURN];
     return strcmp(subject->measure, RESULTS_WAIT) == 0 ? wait : NULL;
 }
 
@@ -150,7 +188,7 @@ void add_result_cards(const struct subject *subject, const struct card_side *sid
         const struct subject other = subject_of_objective(NULL, missed);
         first = subject_card(&other, sides, count);
     }
-    struct web_tile *changed = card_of_changed_metric(subject, cards, &wait);
+    struct web_tile *changed = card_of_metric(subject, cards, &wait);
     if (changed) {
         changed->decided = true;
         add_card(*changed, count, doc);

@@ -15,9 +15,17 @@ struct card_side {
 };
 
 struct card_side card_side_of_sweep(const struct sweep *sweep);
-/* Adds the cards for one side, or for A and B. An objective or a harm that decided the verdict gets
- * the first card, or else a missed objective does. Convergence and failover share a card if their
- * figures are equal. */
+/* Returns what the page of one scenario opens with: the subject of its verdict, or else the longest
+ * failover. Without one, it is the clients' wait or the terms, unless nothing happened after the
+ * cold start. */
+struct subject subject_of_page(struct subject of_verdict, const struct results *results,
+                               const struct scenario *scenario);
+/* Returns true if a page with this subject is about the first election. */
+bool is_about_cold_start(const struct subject *subject, const struct results *results,
+                         const struct scenario *scenario);
+/* Adds the cards for one side, or for A and B. The subject gets the first card, and a missed
+ * objective comes next unless the subject has a card of its own. Convergence and failover share a
+ * card if their figures are equal. */
 void add_result_cards(const struct subject *subject, const struct card_side *sides, uint32_t count,
                       struct doc *doc);
 /* Returns the value and caption of an objective's result on a card. */

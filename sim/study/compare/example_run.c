@@ -21,7 +21,7 @@ enum drawn draw_example_run(struct example_run example, struct doc *page, struct
                &(struct web_figure){example.folder, example.name,
                                     str("%s, seed %" PRIu64 ": the roles of the nodes over time",
                                         which, example.seed),
-                                    str("%s that shows the verdict's problem.", which)});
+                                    str("%s that shows what the verdict is about.", which)});
     strip_free(strip);
     run_free(run);
     return drawn;

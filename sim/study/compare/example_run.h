@@ -1,4 +1,4 @@
-/* Draws one run as a timeline, to show a page's reader how the verdict's problem comes about. */
+/* Draws one run as a timeline, to show a page's reader what the verdict is about. */
 #ifndef SIM_STUDY_COMPARE_EXAMPLE_RUN_H
 #define SIM_STUDY_COMPARE_EXAMPLE_RUN_H
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/show/gnuplot/web.h"
+#include "sim/study/compare/cards.h"
 #include "sim/study/compare/subject_chart.h"
 #include "sim/study/matrix/matrix.h"
 
@@ -606,7 +607,8 @@ static uint32_t choose_x_parameter(const struct matrix *matrix)
     return NO_AXIS;
 }
 
-/* Returns the series of the subject if it is a metric that has a chart, or else the main one. */
+/* Returns the series of the subject if it is a metric that has a chart, or else the main one. The
+ * clients' wait comes before a cold start that the scenario is not about. */
 static const struct metric_series *first_metric(const struct matrix *matrix,
                                                 const struct subject *subject)
 {
@@ -619,6 +621,13 @@ static const struct metric_series *first_metric(const struct matrix *matrix,
         if (strcmp(report->runs->metrics[metric].name, subject->measure) == 0)
             return series;
     }
+    const struct sweep *sweep = row_sweep(matrix, matrix_deciding_row(matrix));
+    bool shows_cold_start = matrix->of_cold_starts && matrix->main_metric &&
+                            matrix->main_metric->key == quantity_key(QUANTITY_CONVERGENCE);
+    if (shows_cold_start && !is_about_cold_start(subject, &sweep->results, sweep->scenario))
+        for (uint32_t i = 0; i < matrix->metric_count; i++)
+            if (matrix->metrics[i].key == quantity_key(QUANTITY_WAIT))
+                return &matrix->metrics[i];
     return matrix->main_metric;
 }
 
@@ -661,9 +670,9 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     const struct subject subject = matrix_judgement(matrix).subject;
     const struct objective_charts objectives = {&subject, folder, name, describe_varied(matrix)};
     const struct metric_series *first = first_metric(matrix, &subject);
-    bool missed = subject.kind == SUBJECT_OBJECTIVE;
+    bool of_objective = subject.kind == SUBJECT_OBJECTIVE;
     doc_print(page, "<div class=\"figures\">\n");
-    if (missed && !draw_comparison_objectives(matrix->report, objectives, page, error))
+    if (of_objective && !draw_comparison_objectives(matrix->report, objectives, page, error))
         return DRAWN_FAILED;
     if (is_counted_in_runs(&subject) && matrix->table.count > 1)
         draw_runs_with_subject(&canvas, &subject);
@@ -679,8 +688,9 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
             draw_metric_charts(&canvas, metric);
     }
     draw_distributions(&canvas);
-    bool drawn = canvas.drawn != DRAWN_FAILED &&
-                 (missed || draw_comparison_objectives(matrix->report, objectives, page, error));
+    bool drawn =
+        canvas.drawn != DRAWN_FAILED &&
+        (of_objective || draw_comparison_objectives(matrix->report, objectives, page, error));
     doc_print(page, "</div>\n");
     DOC_SAY(page, SENTENCES(IF(canvas.constants.count, "The same in every row: %s.",
                                strs_and(canvas.constants)),

@@ -1,5 +1,9 @@
 /* Decides the first line of a parameter study: how many rows have its verdict, and why the worst
  * of them does. */
+#include <math.h>
+#include <string.h>
+
+#include "sim/show/objectives.h"
 #include "sim/study/matrix/matrix.h"
 #include "sim/study/sweep/page.h"
 
@@ -37,12 +41,30 @@ static uint32_t count_rows(const struct matrix *matrix, enum judgement_word word
     return rows;
 }
 
+/* Returns the objective that the verdict of a passing row quotes, or NULL. */
+static const struct objective_answer *met_objective(const struct matrix *matrix, uint32_t row)
+{
+    bool passes = matrix->table.rows[row].runs && matrix->table.rows[row].light == LIGHT_GREEN;
+    return passes ? sweep_grounds(row_sweep(matrix, row)).objective : NULL;
+}
+
+static bool is_closer_to_limit(const struct objective_answer *one,
+                               const struct objective_answer *other)
+{
+    if (!one || !other || !one->value.known ||
+        strcmp(objective_name_text(one), objective_name_text(other)) != 0)
+        return false;
+    return !other->value.known || fabs(one->value.number - one->limit->number) <
+                                      fabs(other->value.number - other->limit->number);
+}
+
 static uint32_t worst_row(const struct matrix *matrix)
 {
     uint32_t worst = 0;
     for (uint32_t row = 1; row < matrix->table.count; row++)
         if (row_verdict(matrix, row) < row_verdict(matrix, worst) ||
-            matrix->table.rows[row].light > matrix->table.rows[worst].light)
+            matrix->table.rows[row].light > matrix->table.rows[worst].light ||
+            is_closer_to_limit(met_objective(matrix, row), met_objective(matrix, worst)))
             worst = row;
     return worst;
 }
@@ -103,16 +125,18 @@ static struct judgement judge_worst_rows(const struct matrix *matrix)
     uint32_t worst = worst_row(matrix);
     enum judgement_word word = matrix_row_word(matrix, worst);
     const char *rows = describe_row_count(count_rows(matrix, word), matrix->table.count, word);
-    if (word != JUDGED_PASS) {
+    bool accepts = false;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        accepts |= matrix_row_variant(matrix, row)->scenario.accept.count > 0;
+    bool quotes_objective = met_objective(matrix, worst) && !matrix->report->judged && !accepts;
+    if (word != JUDGED_PASS || quotes_objective) {
         const struct judgement own = judge_row(matrix, worst);
         const char *settings = settings_of_side(matrix->report, matrix->report->first_row + worst);
         return judgement_around(own, word, str("%s. With %s, %s", rows, settings, own.reason));
     }
-    for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (matrix_row_variant(matrix, row)->scenario.accept.count)
-            return judgement_of(
-                word,
-                str("%s: no run failed a check; accepted rules may have been violated.", rows));
+    if (accepts)
+        return judgement_of(
+            word, str("%s: no run failed a check; accepted rules may have been violated.", rows));
     return judgement_of(word, str("%s: no run had a harm or failed a check.", rows));
 }
 

@@ -33,14 +33,14 @@ void chart_note(const struct study *study, struct diagram *diagram)
              study->own.range.last);
 }
 
-static const char *raft_leader_name(const struct study *study)
+const char *chart_raft_leader_name(const struct study *study)
 {
     return study->sweep.results.controller ? "controller" : "Raft leader";
 }
 
 const char *chart_raft_suffix(const struct study *study)
 {
-    return IF(study->sweep.results.topics, ": %s", raft_leader_name(study));
+    return IF(study->sweep.results.topics, ": %s", chart_raft_leader_name(study));
 }
 
 struct drawn_samples objective_points(const struct study *study,
@@ -176,7 +176,7 @@ static struct latency latency_of_main_cause(const struct study *study)
     const struct result_cause *cause = results_main_failover(results);
     bool partitions = cause == results->partitions.failover;
     struct latency latency = {.title = str("First election%s", IF(results->topics, " of the %s",
-                                                                  raft_leader_name(study))),
+                                                                  chart_raft_leader_name(study))),
                               .metric = cause ? "" : "startup.total_ms",
                               .name = "cold start"};
     if (cause) {
@@ -196,7 +196,7 @@ struct latency chart_latency(const struct study *study)
         .title = "Failover time", .metric = "failover_ms", .name = "each run's longest"};
     size_t runs = (size_t)study->sweep.results.run_failover.count;
     if (study->sweep.results.topics)
-        latency.title = str("Failover time of partitions or the %s", raft_leader_name(study));
+        latency.title = str("Failover time of partitions or the %s", chart_raft_leader_name(study));
     if (runs)
         latency.samples = chart_samples(&study->sweep, "failover_ms");
     latency.samples.all = (size_t)max_u64(runs, latency.samples.count);

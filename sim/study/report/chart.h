@@ -15,7 +15,8 @@ enum chart_place {
 };
 
 /* A page opens with the first chart that answers each of these questions: what was measured, and
- * when it happened or, unless the sweep passed, how a run went wrong. */
+ * when it happened. The run's timeline answers the second if no other chart does, or if the sweep
+ * did not pass. */
 enum chart_answer { ANSWERS_DETAIL, ANSWERS_WHAT, ANSWERS_WHEN, ANSWERS_HOW, ANSWER_KINDS };
 
 /* What a page says about a chart. */
@@ -51,6 +52,8 @@ const struct chart *chart_at(size_t index);
 
 /* Adds "leader-crash, seeds 1..10000" to the diagram's note. */
 void chart_note(const struct study *study, struct diagram *diagram);
+/* Returns "controller" or "Raft leader". */
+const char *chart_raft_leader_name(const struct study *study);
 /* Returns ": controller" or ": Raft leader" for a title, if there are partitions too. */
 const char *chart_raft_suffix(const struct study *study);
 /* Returns the samples that an objective was judged by, or evenly spaced quantiles if they are many.

@@ -25,6 +25,8 @@ struct report_page {
 };
 
 enum drawn pictures_draw(struct report_page *page, struct error *error);
+/* The sentences that replace charts of that place. */
+const char *sentences_for_charts(const struct report_page *report_page, enum chart_place place);
 /* The charts of that place, one after the other; or side by side. */
 void add_figures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
 void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
@@ -33,6 +35,8 @@ void add_pictures(const struct report_page *report_page, enum chart_place place,
 bool run_pages_write(struct report_page *page, struct error *error);
 /* "seed 7", as a link if that run has a page. */
 void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc);
+
+const char *describe_longest_failover(const struct study *study);
 
 /* Parts of the page; report.c has their order. */
 void part_verdict(const struct report_page *report_page, struct doc *doc);

@@ -1,5 +1,7 @@
 /* The charts of a report: drawn into its folder, and shown on its page. */
 
+#include <string.h>
+
 #include "sim/study/report/parts.h"
 
 static enum drawn draw_one(const struct study *study, const char *folder, struct picture *picture,
@@ -29,8 +31,7 @@ enum drawn pictures_draw(struct report_page *page, struct error *error)
 {
     enum drawn all = DRAWN;
     bool passed = sweep_judgement(&page->study->report).word == JUDGED_PASS;
-    bool answered[ANSWER_KINDS] = {
-        [ANSWERS_DETAIL] = true, [ANSWERS_WHEN] = !passed, [ANSWERS_HOW] = passed};
+    bool answered[ANSWER_KINDS] = {[ANSWERS_DETAIL] = true, [ANSWERS_WHEN] = !passed};
     for (size_t i = 0; i < chart_count() && all != DRAWN_FAILED; i++) {
         const struct chart *chart = chart_at(i);
         struct text words = {0};
@@ -43,7 +44,9 @@ enum drawn pictures_draw(struct report_page *page, struct error *error)
         one.words = str_take(&words);
         page->pictures = str_scope_grow(page->pictures, page->picture_count, sizeof one);
         page->pictures[page->picture_count++] = one;
-        answered[chart->answers] = true;
+        /* On a PASS, the next chart takes the place of one that became a sentence. */
+        answered[chart->answers] |= !passed || !one.about.sentence;
+        answered[ANSWERS_HOW] |= passed && answered[ANSWERS_WHEN];
     }
     page->drawn = all <= DRAWN_NO_PNG;
     return all;
@@ -59,20 +62,47 @@ void add_figures(const struct report_page *report_page, enum chart_place place, 
     }
 }
 
-void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
+const char *sentences_for_charts(const struct report_page *report_page, enum chart_place place)
 {
+    struct strs sentences = {0};
     for (size_t i = 0; i < report_page->picture_count; i++)
-        if (report_page->pictures[i].place == place)
-            DOC_SAY(doc, report_page->pictures[i].about.sentence);
+        if (report_page->pictures[i].place == place && report_page->pictures[i].about.sentence)
+            strs_add(&sentences, report_page->pictures[i].about.sentence);
+    return strs_join(sentences, " ");
+}
+
+static void add_figures_in_grid(const struct report_page *report_page, enum chart_place place,
+                                struct doc *doc)
+{
     doc_print(doc, "<div class=\"figures\">\n");
     add_figures(report_page, place, doc);
     doc_print(doc, "</div>\n");
 }
 
+void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
+{
+    DOC_SAY(doc, sentences_for_charts(report_page, place));
+    add_figures_in_grid(report_page, place, doc);
+}
+
+/* The verdict states its own subject. Returns a sentence on the one that the page chose instead. */
+static const char *describe_subject(const struct study *study)
+{
+    const struct results *results = &study->sweep.results;
+    if (study->subject.kind != SUBJECT_METRIC)
+        return "";
+    return SENTENCES(
+        describe_longest_failover(study),
+        IF(strcmp(study->subject.measure, RESULTS_WAIT) == 0, "The longest wait of a %s was %s.",
+           results->producers ? "producer" : "client", result_time_text(results->waits.longest)));
+}
+
 void part_lead(const struct report_page *report_page, struct doc *doc)
 {
+    DOC_SAY(doc, SENTENCES(describe_subject(report_page->study),
+                           sentences_for_charts(report_page, PLACE_LEAD)));
     if (report_page->drawn)
-        add_pictures(report_page, PLACE_LEAD, doc);
+        add_figures_in_grid(report_page, PLACE_LEAD, doc);
     else
         doc_print(doc,
                   "<p class=\"missed\">The charts are missing: gnuplot is not installed. Install "

@@ -11,8 +11,13 @@ enum { DOTS_MAX = 10000, COLUMNS = 160, ROWS = 70 };
 
 /* Returns the SQL expression for the y axis and sets its label. It is the measure by which the
  * sweep ranks its worst runs. */
-static const char *choose_y_axis_sql(const struct sweep *sweep, const char **label)
+static const char *choose_y_axis_sql(const struct study *study, const char **label)
 {
+    const struct sweep *sweep = &study->sweep;
+    if (study_ranks_by_wait(study)) {
+        *label = "longest client wait";
+        return "coalesce(\"client.wait_ms\", 0)";
+    }
     if (!sweep->worst_count) {
         *label = "time to the first leader";
         return "coalesce((SELECT total_ms FROM episode WHERE episode.seed = run.seed AND number = "
@@ -97,7 +102,7 @@ struct scatter load_scatter_plot_dots(const struct study *study)
 {
     const struct source *own = &study->own;
     struct scatter scatter = {.count = 0};
-    const char *label, *measure = choose_y_axis_sql(&study->sweep, &label);
+    const char *label, *measure = choose_y_axis_sql(study, &label);
     struct passed_seeds passed = sweep_passed_seeds(&study->sweep, own->store);
     size_t next = 0;
     sqlite3_stmt *row =

@@ -4,8 +4,12 @@
 #include <string.h>
 
 #include "sim/show/ending.h"
+#include "sim/study/compare/cards.h"
+#include "sim/study/compare/limit_charts.h"
 
 /* ---- groups ---- */
+
+#define COLD_START_GROUP "startup"
 
 static const struct {
     bool loss;
@@ -70,9 +74,8 @@ static void find_groups(struct study *study)
     for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
         add_group(study, "failover", cause_name(cause),
                   (struct group){.words = cause_info(cause)->when, .loss = true});
-    study->only_resumed = study->group_count == 0 && results_main_failover(&study->sweep.results);
     if (study->group_count == 0)
-        add_group(study, "startup", "",
+        add_group(study, COLD_START_GROUP, "",
                   (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
 }
 
@@ -134,29 +137,58 @@ bool study_read(struct study *study)
     return true;
 }
 
-static uint64_t slowest_start(const struct study *study)
+static void choose_subject(struct study *study)
+{
+    const struct results *results = &study->sweep.results;
+    const struct scenario *scenario = &study->own.scenario;
+    bool has_phases = study->group_count && strcmp(study->groups->name, COLD_START_GROUP) != 0;
+    study->subject = subject_of_page(sweep_judgement(&study->report).subject, results, scenario);
+    study->omits_cold_start =
+        !has_phases && !is_about_cold_start(&study->subject, results, scenario);
+}
+
+/* Returns the seed of the row with the highest value in that column. */
+static uint64_t seed_of_highest(const struct study *study, const char *table, const char *column)
 {
     const struct sweep *sweep = &study->sweep;
-    sqlite3_stmt *row = store_prepare(
-        study->own.store, "SELECT seed FROM episode %s ORDER BY total_ms DESC, seed LIMIT 1",
-        range_where(&sweep->range));
+    sqlite3_stmt *row =
+        store_prepare(study->own.store, "SELECT seed FROM %s %s ORDER BY \"%s\" DESC, seed LIMIT 1",
+                      table, range_where(&sweep->range), column);
     uint64_t seed = store_step(study->own.store, row) ? (uint64_t)sqlite3_column_int64(row, 0)
                                                       : sweep->range.first;
     sqlite3_finalize(row);
     return seed;
 }
 
+bool study_ranks_by_wait(const struct study *study)
+{
+    return !study->sweep.worst_count && study->omits_cold_start && study->sweep.results.waits.count;
+}
+
 static uint64_t worst_seed(const struct study *study, const char **name)
 {
     const struct sweep *sweep = &study->sweep;
     uint64_t seed;
-    if (sweep_deciding_seed(sweep, &seed)) {
-        const struct sweep_grounds grounds = sweep_grounds(sweep);
+    const struct sweep_grounds grounds = sweep_grounds(sweep);
+    bool is_tie = grounds.objective && !objective_singles_out_run(grounds.objective);
+    if (!is_tie && sweep_deciding_seed(sweep, &seed)) {
         *name = grounds.group && grounds.harm == HARM_COUNT ? "failed run" : "worst run";
         return seed;
     }
-    *name = sweep->worst_count ? "longest outage" : "slowest start";
-    return sweep->worst_count ? sweep->worst[0].seed : slowest_start(study);
+    if (sweep->worst_count) {
+        *name = "longest outage";
+        return sweep->worst[0].seed;
+    }
+    if (study_ranks_by_wait(study)) {
+        *name = "longest wait";
+        return seed_of_highest(study, "run", RESULTS_WAIT);
+    }
+    if (study->omits_cold_start) {
+        *name = "run with the most terms";
+        return seed_of_highest(study, "run", "terms.begun");
+    }
+    *name = "slowest start";
+    return seed_of_highest(study, "episode", "total_ms");
 }
 
 bool study_keeps(const struct study *study, uint64_t seed)
@@ -207,6 +239,7 @@ void study_choose_runs(struct study *study)
     study->strip = strip_new();
     if (scenario_runs_user_code(sweep->scenario))
         check_failures_repeat(&study->sweep, study->worst);
+    choose_subject(study);
     run_execute(study->worst, &study->own.scenario, worst_seed(study, &study->worst_name),
                 &(struct run_options){.subscribe = strip_open, .context = study->strip});
     keep(study, study->worst->seed);

@@ -54,8 +54,10 @@ struct study {
     struct sweep_report report;
     struct group groups[GROUPS_MAX]; /* of partitions, then of the cluster; the slowest first */
     uint32_t group_count;
-    /* There were outages, but none had an election, so the only group is the cold start. */
-    bool only_resumed;
+    struct subject subject; /* what the page opens with */
+    /* No outage ended in an election, so the only group is the cold start, but the page is about
+     * what happened later. */
+    bool omits_cold_start;
     const char *compared;       /* the metric that `others` are compared by, or NULL */
     const char *compared_words; /* "after a crash" */
     struct run *worst;          /* the least seed of the gravest failure, else the longest outage */
@@ -78,9 +80,12 @@ const struct group *study_main_group(const struct study *study);
 /* Chooses what the others are compared by: outages of the main group, or all if some store has none
  * of that cause. False: a store has no outages at all. */
 bool study_compare(struct study *study, struct error *error);
-/* Runs the worst seed again, and chooses the runs that get a picture: one with each harm, one of
- * each kind of failure, and those with the longest outages. The sweep must have runs. */
+/* Chooses the subject, runs the worst seed again, and chooses the runs that get a picture: one with
+ * each harm, one of each kind of failure, and those with the longest outages. The sweep must have
+ * runs. */
 void study_choose_runs(struct study *study);
+/* Returns true if no run had an outage, so that the clients' wait ranks the runs. */
+bool study_ranks_by_wait(const struct study *study);
 bool study_keeps(const struct study *study, uint64_t seed);
 
 /* ---- plan.c ---- */

@@ -10,9 +10,8 @@
 
 void part_tiles(const struct report_page *report_page, struct doc *doc)
 {
-    const struct subject subject = sweep_judgement(&report_page->study->report).subject;
     const struct card_side side = card_side_of_sweep(&report_page->study->sweep);
-    add_result_cards(&subject, &side, 1, doc);
+    add_result_cards(&report_page->study->subject, &side, 1, doc);
 }
 
 /* All that the terminal says of a result. */
@@ -29,6 +28,20 @@ static void add_outage_lines(const struct study *study, struct doc *doc)
     const char *text = str_take(doc_text(&lines));
     if (*text)
         html_element(doc_text(doc), "pre", text);
+}
+
+const char *describe_longest_failover(const struct study *study)
+{
+    const struct results *results = &study->sweep.results;
+    if (!results_main_failover(results))
+        return "No run lost a leader.";
+    const char *whose = "";
+    if (results->topics && !results->partitions.cause_count)
+        whose = str(" of the %s", chart_raft_leader_name(study));
+    else if (results->topics && !results->raft.cause_count)
+        whose = " of a partition";
+    return str("The longest failover%s lasted %s.", whose,
+               result_time_text(results_longest_failover(results)));
 }
 
 /* ---- phases and quantiles ---- */
@@ -59,14 +72,18 @@ static void add_sentence(const struct group *group, struct doc *doc)
 void part_times(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
+    DOC_SAY(doc, describe_longest_failover(study));
     add_result(study, RESULT_FAILOVER, doc);
     add_result(study, RESULT_CONVERGENCE, doc);
     add_outage_lines(study, doc);
-    if (study->only_resumed) {
-        DOC_SAY(doc, "No outage ended in an election, so there are no phases to show.");
+    if (study->omits_cold_start) {
+        DOC_SAY(doc, IF(results_main_failover(&study->sweep.results),
+                        "No outage ended in an election, so there are no phases to show."));
+        sweep_watched_table(&study->sweep, doc);
         add_pictures(report_page, PLACE_TIMES, doc);
         return;
     }
+    DOC_SAY(doc, sentences_for_charts(report_page, PLACE_TIMES));
     doc_print(doc,
               "<p>The tables are in ms, with the 95 %% confidence interval below each figure. An "
               "outage that has not ended counts as longer than all others.</p>\n"

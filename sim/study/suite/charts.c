@@ -8,6 +8,7 @@
 #include "sim/study/compare/cards.h"
 #include "sim/study/compare/example_run.h"
 #include "sim/study/compare/figures.h"
+#include "sim/study/compare/limit_charts.h"
 #include "sim/study/suite/judgement.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/words.h"
@@ -71,13 +72,27 @@ bool suite_find_worst_seed(const struct suite_case *one, uint64_t *seed)
     return true;
 }
 
+/* Returns the seed that shows the subject of a scenario that passed. */
+static uint64_t seed_of_pass(const struct suite *suite, const struct suite_case *one)
+{
+    const struct subject subject = suite_case_judgement(suite, one).subject;
+    const struct objective_answer *objective = answer_of_subject(&one->objectives, &subject);
+    if (objective && objective_singles_out_run(objective))
+        return objective->seed;
+    return one->longest_outage.ms > 0 ? one->longest_outage.seed : one->scenario.seed;
+}
+
 enum drawn suite_draw_timeline(const struct suite *suite, const char *folder, struct doc *page,
                                struct error *error)
 {
     const struct suite_case *one = suite_deciding_case(suite);
     uint64_t seed;
-    if (!one || !suite_find_worst_seed(one, &seed))
+    if (suite->count == 1 && suite->cases->kind == SUITE_PASSED && !suite->cases->swarm) {
+        one = suite->cases;
+        seed = seed_of_pass(suite, one);
+    } else if (!one || !suite_find_worst_seed(one, &seed)) {
         return DRAWN;
+    }
     return draw_example_run((struct example_run){&one->scenario, seed, "", folder, TIMELINE_NAME},
                             page, error);
 }
@@ -88,7 +103,8 @@ static void add_tiles(const struct suite *suite, struct doc *page)
     const struct suite_case *one = suite->cases;
     if (!one->over || !one->results.runs || (!one->seeds && one->has_baseline))
         return;
-    const struct subject subject = suite_case_judgement(suite, one).subject;
+    const struct subject subject =
+        subject_of_page(suite_case_judgement(suite, one).subject, &one->results, &one->scenario);
     add_result_cards(&subject, &(struct card_side){&one->results, &one->objectives, NULL}, 1, page);
 }
 

@@ -24,13 +24,14 @@ static void add_next_command(const struct sweep_report *report, const struct swe
                              struct head *head)
 {
     uint64_t seed;
+    bool passed = sweep_light(report->sweep, sweep_status_of_runs(report->sweep)) == LIGHT_GREEN;
     uint64_t needed = grounds->objective ? grounds->objective->runs_needed
                       : grounds->check   ? grounds->check->runs_needed
                                          : 0;
     if (head->judgement.word == JUDGED_UNDECIDED && needed > report->sweep->runs) {
         head->command_label = "decide";
         head->command = str("%s --runs %" PRIu64, sweep_command(report, "sweep"), needed);
-    } else if (sweep_deciding_seed(report->sweep, &seed)) {
+    } else if (!passed && sweep_deciding_seed(report->sweep, &seed)) {
         head->command = sweep_seed_command(report, "explain", seed);
     }
 }

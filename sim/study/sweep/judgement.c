@@ -104,11 +104,13 @@ static struct sweep_grounds failure_grounds(const struct sweep *sweep, int statu
 struct sweep_grounds sweep_grounds(const struct sweep *sweep)
 {
     int status = sweep_status_of_runs(sweep);
-    if (sweep_light(sweep, status) == LIGHT_RED)
+    enum light light = sweep_light(sweep, status);
+    if (light == LIGHT_RED)
         return failure_grounds(sweep, status);
     struct sweep_grounds grounds = {
         .harm = harms_most_serious(sweep_primary_harms(sweep), sweep->outweighed)};
-    if (grounds.harm == HARM_COUNT && objectives_amber_reason(&sweep->objectives))
+    bool met = light == LIGHT_GREEN && objectives_find(&sweep->objectives, OBJECTIVE_MET);
+    if (grounds.harm == HARM_COUNT && (met || objectives_amber_reason(&sweep->objectives)))
         grounds.objective = deciding_objective(&sweep->objectives);
     return grounds;
 }
@@ -140,7 +142,7 @@ static struct subject subject_of_group(const struct sweep *sweep, const struct f
 
 static struct subject sweep_subject(const struct sweep *sweep)
 {
-    if (sweep_status_of_runs(sweep) == verdict_status(VERDICT_PASS))
+    if (sweep_light(sweep, sweep_status_of_runs(sweep)) == LIGHT_AMBER)
         return sweep_warning_subject(sweep);
     const struct sweep_grounds grounds = sweep_grounds(sweep);
     if (grounds.harm < HARM_COUNT)
@@ -149,7 +151,7 @@ static struct subject sweep_subject(const struct sweep *sweep)
         return subject_of_group(sweep, grounds.group);
     if (grounds.check)
         return subject_of_check(NULL, grounds.check);
-    return subject_of_objective(NULL, grounds.objective);
+    return grounds.objective ? subject_of_objective(NULL, grounds.objective) : (struct subject){0};
 }
 
 static const char *failure_reason(const struct sweep *sweep, int status)
@@ -166,8 +168,9 @@ static const char *pass_reason(const struct sweep *sweep)
     bool has_checks = sweep->scenario->expect.count || sweep->scenario->sweep_expect.count;
     bool accepts = sweep->scenario->accept.count;
     const char *runs = str_counted(sweep->runs, "run"), *reason;
-    if (objectives_find(&sweep->objectives, OBJECTIVE_MET))
-        reason = objective_reason_text(deciding_objective(&sweep->objectives));
+    const struct objective_answer *objective = sweep_grounds(sweep).objective;
+    if (objective)
+        reason = objective_reason_text(objective);
     else if (accepts)
         reason = str("no check failed in %s", runs);
     else
@@ -187,9 +190,6 @@ static struct judgement judge_runs(const struct sweep *sweep)
                         : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
                                                : pass_reason(sweep));
     enum harm_id first = harms_first_in_table(judgement.subject.harms);
-    if (light == LIGHT_GREEN && objectives_find(&sweep->objectives, OBJECTIVE_MET))
-        subjects_add(&judgement.also,
-                     subject_of_objective(NULL, deciding_objective(&sweep->objectives)));
     if (light == LIGHT_AMBER && first < HARM_COUNT && sweep_unexpected_harms(sweep))
         judgement.deciding_length =
             strlen(/* the warning goes on to list all harms */

@@ -60,7 +60,8 @@ void sweep_write_csv(const struct columns *columns, struct store *store,
 
 /* ---- judgement.c ---- */
 
-/* What decided the verdict. At most one pointer is set, and none for a pass without a warning. */
+/* What decided the verdict. At most one pointer is set. A PASS has the objective that its reason
+ * quotes, if any. */
 struct sweep_grounds {
     const struct objective_answer *objective;
     const struct expectation_result *check; /* of sweep.expect */

@@ -33,10 +33,35 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
     }
 }
 
-static void fill_partitions_per_broker_chart(const struct study *study, struct diagram *diagram)
+/* Returns true if every bar lasts until the end of the run, or until a higher one follows it. */
+static bool has_only_gains(const struct led *led, uint64_t end_ns)
+{
+    const struct led_stretch *end = led->stretches + led->count;
+    for (const struct led_stretch *one = led->stretches; one < end; one++) {
+        const struct led_stretch *next = one + 1;
+        bool grows = next < end && next->lane == one->lane && next->from_ns == one->to_ns &&
+                     next->partitions > one->partitions;
+        if (!grows && one->to_ns < end_ns)
+            return false;
+    }
+    return true;
+}
+
+static const char *describe_unmoved_partitions(const struct study *study)
+{
+    return study->sweep.results.partitions.changes.total
+               ? str("No partition changed its leader with seed %" PRIu64 ".", study->worst->seed)
+               : "No partition changed its leader in any run.";
+}
+
+static struct chart_words fill_partitions_per_broker_chart(const struct study *study,
+                                                           struct diagram *diagram)
 {
     struct led led = compute_led_partitions(study->worst, study->strip, LANES_MAX);
+    const char *sentence = NULL;
     if (led.count) {
+        if (has_only_gains(&led, study->worst->simulated_ns))
+            sentence = describe_unmoved_partitions(study);
         text_add(&diagram->title, "Partitions led by each broker");
         text_add(&diagram->note, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);
         if (led.omitted)
@@ -52,12 +77,13 @@ static void fill_partitions_per_broker_chart(const struct study *study, struct d
         add_broker_lanes(study, &led, diagram);
     }
     free_led_partitions(&led);
+    return (struct chart_words){
+        "The height of a bar is the number of partitions that the broker leads.", sentence};
 }
 
 const struct chart chart_brokers = {
     .name = "brokers",
-    .caption = "The height of a bar is the number of partitions that the broker leads.",
     .place = PLACE_TIMES,
     .answers = ANSWERS_WHEN,
-    .fill = fill_partitions_per_broker_chart,
+    .fill_and_describe = fill_partitions_per_broker_chart,
 };

@@ -160,7 +160,8 @@ static struct chart_words fill_latency_percentile_chart(const struct study *stud
     const struct chart_words words = add_curves_and_fit_x_axis(study, &latency, diagram);
     add_percentile_marks(study, &latency, diagram);
     free(samples->items);
-    return words;
+    bool is_omitted = study->omits_cold_start && !results_main_failover(&study->sweep.results);
+    return is_omitted ? (struct chart_words){.sentence = ""} : words;
 }
 
 const struct chart chart_distribution = {

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "sim/study/compare/cards.h"
 #include "sim/study/report/chart.h"
 
 /* The work is bounded by a count of events, because a time limit would make the page differ between
@@ -10,9 +11,9 @@
 enum { RUNS_MAX = 40, EVENTS_MAX = 2000000, GRAINS = 300 };
 
 /* Plots one run's term over time. If several terms begin too close together to see, only the last
- * is plotted. Extends the axes to fit. */
-static void plot_terms_of_run(struct diagram *diagram, struct series *series, const struct run *run,
-                              const struct strip *strip)
+ * is plotted. Extends the axes to fit. Returns when the last term began, in ms. */
+static double plot_terms_of_run(struct diagram *diagram, struct series *series,
+                                const struct run *run, const struct strip *strip)
 {
     const struct term_change *terms;
     size_t count = strip_terms(strip, &terms);
@@ -27,11 +28,13 @@ static void plot_terms_of_run(struct diagram *diagram, struct series *series, co
     series_add_row(series, (double[]){end, last}, 2);
     diagram->x.to = fmax(diagram->x.to, end);
     diagram->y.to = fmax(diagram->y.to, last * 1.05);
+    return count ? value_ms(terms[count - 1].at_ns).number : 0;
 }
 
 /* Plots the terms of up to RUNS_MAX runs, and stops early after EVENTS_MAX events. Returns the
- * number of runs plotted. */
-static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct diagram *diagram)
+ * number of runs plotted, and raises `last_term_ms` to the start of their last term. */
+static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct diagram *diagram,
+                                           double *last_term_ms)
 {
     const struct source *own = &study->own;
     struct run *run = run_new();
@@ -44,14 +47,25 @@ static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct dia
          events += run->events) {
         run_execute(run, &own->scenario, (uint64_t)sqlite3_column_int64(row, 0),
                     &(struct run_options){.subscribe = strip_open, .context = strip});
-        plot_terms_of_run(diagram,
-                          diagram_add(diagram, SERIES_TRACE, BLUE, count++ ? NULL : "one run"), run,
-                          strip);
+        struct series *series =
+            diagram_add(diagram, SERIES_TRACE, BLUE, count++ ? NULL : "one run");
+        *last_term_ms = fmax(*last_term_ms, plot_terms_of_run(diagram, series, run, strip));
     }
     sqlite3_finalize(row);
     strip_free(strip);
     run_free(run);
     return count;
+}
+
+/* Returns a sentence if the lines are flat after the cold start, and the page is not about that. */
+static const char *describe_flat_terms(const struct study *study, double last_term_ms)
+{
+    const struct results *results = &study->sweep.results;
+    if (is_about_cold_start(&study->subject, results, &study->own.scenario) ||
+        results->raft.elections.most != 1 || last_term_ms > results->cold_starts.longest.ms)
+        return NULL;
+    return str("Every run elected its %s only once.",
+               results->topics ? chart_raft_leader_name(study) : "leader");
 }
 
 static struct chart_words fill_terms_over_time_chart(const struct study *study,
@@ -62,10 +76,12 @@ static struct chart_words fill_terms_over_time_chart(const struct study *study,
     diagram->y = (struct axis){.label = epochs ? "highest epoch (number)" : "highest term (number)",
                                .whole = true,
                                .to = 2.1};
-    uint32_t count = rerun_and_plot_first_seeds(study, diagram);
+    double last_term_ms = 0;
+    uint32_t count = rerun_and_plot_first_seeds(study, diagram, &last_term_ms);
     const char *name = str("%s, seed %" PRIu64, study->worst_name, study->worst->seed);
-    plot_terms_of_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, name), study->worst,
-                      study->strip);
+    struct series *worst = diagram_add(diagram, SERIES_STEPS, VERMILION, name);
+    last_term_ms =
+        fmax(last_term_ms, plot_terms_of_run(diagram, worst, study->worst, study->strip));
     chart_faults(study, diagram);
     text_add(&diagram->title, "%s over time%s", epochs ? "Epoch" : "Term",
              chart_raft_suffix(study));
@@ -76,8 +92,8 @@ static struct chart_words fill_terms_over_time_chart(const struct study *study,
         .caption = SENTENCES(
             "Each step is an election. A flat line is a stable cluster and a staircase is churn.",
             IF(count > 1, "Lines are darker where runs overlap."),
-            IF(study->worst->cluster->deed_count,
-               "The faults of the highlighted run are shaded."))};
+            IF(study->worst->cluster->deed_count, "The faults of the highlighted run are shaded.")),
+        .sentence = describe_flat_terms(study, last_term_ms)};
 }
 
 const struct chart chart_terms = {

@@ -1,0 +1,48 @@
+# A page of many runs that passes has a subject: its first card, chart and sentence show it.
+. tests/cli/lib/claims.sh
+
+# Writes the page of a command that passes. Puts its first card, its first sentence after the cards, its first chart
+# and then its text where `says` looks.
+page() # the claim, then the command
+{
+    rm -rf "$folder/page"
+    expect "$1" 0 "$program" "${@:2}" --out "$folder/page"
+    python3 - "$folder/page/index.html" >"$folder/out" <<'END'
+import html, re, sys
+page = re.sub(r"(?s)<(style|script).*?</\1>", "", open(sys.argv[1]).read())
+def text(markup): return " ".join(html.unescape(re.sub(r"(?s)<svg.*?</svg>|<[^>]*>", " ", markup)).split())
+print("first card:", *map(text, re.findall(r'(?s)<section class="tile.*?</section>', page)[:1]))
+print("first sentence:", *map(text, re.findall(r'(?s)</section>\s*</div>\s*<p>(.*?)</p>', page)[:1]))
+print("first chart:", *map(text, re.findall(r'(?s)<figure.*?aria-label="([^"]*)"', page)[:1]))
+print(text(page))
+END
+}
+shows() { grep -qF "./$1.svg" "$folder/page/index.html"; }
+
+etcd='"duration": "15s", "network": {"latency": {"uniform": ["1ms", "5ms"]}}, "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}'
+plan follower "{$etcd"', "clients": [{"propose": {"every": "200ms"}}], "timeline": [{"at": "5s", "do": "isolate", "node": "follower", "for": "5s"}]}'
+plan controller '{"duration": "25s", "cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kraft"}}, "network": {"latency": "1ms"},
+    "topics": [{"name": "pay", "partitions": 1, "replication_factor": 3}], "clients": [{"produce": {"topic": "pay", "every": "500ms"}}],
+    "timeline": [{"at": "10s", "do": "crash", "node": "controller"}]}'
+
+page "a follower's isolation meets an objective" report "$folder/follower.json" --runs 4 --objective 'client.wait_ms<=3s'
+tells "the objective comes first" "first card: Objective client.wait_ms <= 3s" "first chart: Objective: client.wait_ms <= 3s"
+holds "  and no table or chart is about the cold start" eval 'lacks "at the start, n =" && ! shows distribution'
+holds "  and the timeline replaces a flat chart of terms" eval 'shows timeline && ! shows terms'
+
+page "it passes without an objective" report "$folder/follower.json" --runs 4
+tells "the wait comes first" "first card: Client wait" "first chart: Client wait" "first sentence: No run lost a leader. The longest wait of a client"
+
+page "it passes without a fault" report "$folder/follower.json" --runs 4 --set 'timeline=[]'
+tells "only then does the cold start come first" "first card: Convergence" "first chart: First election" "at the start, n ="
+
+page "a controller's crash passes" report "$folder/controller.json" --runs 4
+tells "the failover comes first" "first card: Failover" "first chart: Failover time" "first sentence: The longest failover of the controller"
+tells "  and the churn is the controller's" "Term churn 1 leader change controller:"
+holds "  and a sentence replaces the chart of brokers" eval 'says "No partition changed its leader in any run" && ! shows brokers && shows terms'
+
+page "a study meets an objective in every row" report "$folder/follower.json" --runs 2 --objective 'client.wait_ms<=3s' --matrix network.latency=1ms,20ms
+tells "it opens with the row that is closest to the limit" "With network latency = 20ms, client.wait_ms was" "first chart: client.wait_ms <= 3s"
+
+page "a scenario passes its test" test "$folder/controller.json" --runs 4
+tells "its page opens with the failover" "first card: Failover" "first chart: A run, seed"
