@@ -8,6 +8,8 @@ cp scenarios/split-vote.json "$tree/scenarios"
 ln -s "$PWD"/{Makefile,raft,sim} "$tree"
 printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$tree/docs/a.md"
 : >"$tree/reports/out/made.html"
+rules() { printf '%s\n' '[README.md]' "$@" >"$tree/tests/inline-examples.txt"; }
+rules
 # Writes the arguments as the lines of the README, then runs the documentation check on it.
 check_readme()
 {
@@ -16,9 +18,9 @@ check_readme()
 }
 
 expect "live links and commands that run pass" 0 check_readme \
-    '[a](docs/a.md#the---set-flag-again) [b](docs/a.md#twice-1) [c](https://example.org) `[d](gone)`' \
+    '[a](docs/a.md#the---set-flag-again) [b](docs/a.md#twice-1) [c](https://example.org) `x[d](gone)`' \
     '```' '$ make setup sim SCENARIO=split-vote.json SEED=2' \
-    '...' 'split-vote: 5 nodes, preset paper, seed 2, 4 s' '...' '```' '`raftsim run`' '```json' '{}' '```'
+    '...' 'split-vote: 5 nodes, preset paper, seed 2, 4 s' '...' '```' '`raftsim run`' '`sweep --runs N`'
 tells "  and a goal of make that was not run is named" "skipped: README.md: make setup ("
 
 expect "dead links fail" 1 check_readme '[a](docs/b.md)' '[b](docs/a.md#fenced)' '<img src="no.png">' \
@@ -26,17 +28,36 @@ expect "dead links fail" 1 check_readme '[a](docs/b.md)' '[b](docs/a.md#fenced)'
 tells "  each with its line" "README.md:1: dead link docs/b.md" "README.md:2: dead link docs/a.md#fenced" \
     "README.md:3: dead link no.png" "README.md:4: dead link" "README.md:5: dead link #nowhere"
 
-expect "commands that are not run fail" 1 check_readme '```sh' 'raftsim list' '```' '`git pull`' '' '    make sim'
-tells "  in a block, in prose or indented" "README.md:1: not run" "README.md:4: not run" "README.md:6: not run"
+expect "commands that are not run fail" 1 check_readme '```sh' 'ls' '```' '`git pull`' '' '    git pull -q' '`"seed": 2`'
+tells "  in a block, in prose or indented" "README.md:1: not run" "README.md:4: not run" "README.md:6: not run" \
+    "README.md:7: not run"
 
 expect "a refused command fails, even if its output is left out" 1 check_readme \
     '```' '$ raftsim run gone.json' '...' '```' '`raftsim fly`, `raftsim run --fast`, `make tea`'
-tells "  also in prose" 'gone.json` exits with 2' 'fly --help` exits with 2' '--fast` exits with 2' "no goal tea"
+tells "  also in prose" 'gone.json` exits with 2' 'has no fly' 'has no --fast' "no goal tea"
 
 missed="\$ raftsim run split-vote --objective 'failover_ms<=1ms'"
 expect "a failing command in the README fails" 1 check_readme '```' "$missed" '...' '```'
 expect "  unless it states its status" 0 check_readme '```' "$missed # exits with 1" '...' '```'
 expect "  which must be the real one" 1 check_readme '```' '$ raftsim run split-vote # exits with 1' '...' '```'
+
+scenario=('<!-- file two.json -->' '```json'
+    '{"cluster": {"nodes": 2}, "duration": "20s", "timeline": [{"at": "2s", "do": "crash", "node": "n1", "for": "10s"}]}' '```')
+expect "a scenario that fails a strict sweep fails" 1 check_readme "${scenario[@]}"
+tells "  with the sweep" 'raftsim sweep two.json --strict'
+rules '`two.json`' '    exits: 1' '    prints: ^FAIL'
+expect "  unless that is declared" 0 check_readme "${scenario[@]}"
+expect "  and then it must fail" 1 check_readme "${scenario[@]/: 2\}/: 3\}}"
+tells "  with the declared status" "exits with 0, not 1"
+
+rules '`"seed"*`' '    run: raftsim run split-vote --set expect=null UNDER()' '`git pull` `git *`' '    skip: needs a server'
+expect "a fragment is run by its rule" 1 check_readme '`"seed": "x"` `"seed": x` `git push`'
+tells "  and a skip covers only its exact text" 'seed="x"'"'"'` exits with 2' 'is not JSON' 'not run: `git push`' \
+    'has no example `git pull`'
+rules '`"seed"*`' '    run: raftsim run split-vote --set expect=null UNDER()' '`git pull`' '    skip: needs a server'
+expect "a valid fragment passes" 0 check_readme '`"seed": 2` `git pull`'
+tells "  and skipped examples are counted" "skipped: README.md: 1 listed in"
+rules
 
 expect "a README of 900 words passes" 0 check_readme {1..900}
 expect "  and a longer one fails" 1 check_readme {1..901}
