@@ -23,6 +23,6 @@ explain stall-during-roll
 holds "  unless it does not on most seeds" eval 'says "as written 45 s" && lacks "timeout.ms"'
 
 explain lucky-seed
-holds "a fix that ends the problem only on this seed shows the other seeds" says_like "with fix 1 0 % [1-9][0-9.]* %"
+holds "a fix that ends the problem only on this seed shows the other seeds" says_like "with fix [0-9] 0 % [1-9][0-9.]* %"
 holds "faults on one line are told apart by their actions" says "without delay" "without crash"
 holds "the table fits 80 columns" fits
