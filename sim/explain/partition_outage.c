@@ -209,8 +209,8 @@ static const char *part_and_outage_text(const struct explain *explain,
                           part = told->part.time;
     bool is_mostly_outage =
         2 * interval_overlap_ns(outage, part.from_ns, part.to_ns) > interval_length_ns(part);
-    bool may_queue = told->part.kind == PART_REQUEST ||
-                     harms_have(subject_to_explain(explain->run).harms, HARM_backlog);
+    bool may_queue =
+        told->part.kind == PART_REQUEST || harms_have(subject_of_text(explain).harms, HARM_backlog);
     return SENTENCES(part_text(explain, told->part),
                      may_queue && !is_mostly_outage ? partition_queue_text(explain, told) : "",
                      told->has_outage ? story_outage_text(explain, told) : "");
@@ -222,7 +222,7 @@ static const char *second_outage_text(const struct explain *explain,
 {
     struct told_partition second = {.index = told->index, .has_outage = true};
     /* The harm's own words count the waits of a series. */
-    if (harms_have(subject_to_explain(explain->run).harms, HARM_client_outage) &&
+    if (harms_have(subject_of_text(explain).harms, HARM_client_outage) &&
         explain->run->account.signs[HARM_client_outage].repeated)
         return "";
     for (struct outage row = {0}; next_outage_of_topics(explain, &row);)

@@ -267,7 +267,7 @@ static struct story story_of_longest_outage(const struct explain *explain)
 struct story story_of(const struct explain *explain)
 {
     const struct run *run = explain->run;
-    const struct subject subject = subject_to_explain(run);
+    const struct subject subject = subject_of_text(explain);
     if (subject.kind == SUBJECT_RULE)
         return story_of_rule(explain, subject.part);
     struct run_part part = subject.part;

@@ -55,3 +55,8 @@ struct subject subject_to_explain(const struct run *run)
     return account->harms ? subject_of_harm(run, account_most_serious(account))
                           : (struct subject){0};
 }
+
+struct subject subject_of_text(const struct explain *explain)
+{
+    return explain->pictured ? *explain->pictured : subject_to_explain(explain->run);
+}

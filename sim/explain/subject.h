@@ -2,6 +2,7 @@
 #ifndef SIM_EXPLAIN_SUBJECT_H
 #define SIM_EXPLAIN_SUBJECT_H
 
+#include "sim/explain/words.h"
 #include "sim/show/subject.h"
 
 /* Returns the subject of the run's verdict, with these exceptions:
@@ -11,5 +12,7 @@
  *   Otherwise the most serious harm takes its place, if there is one.
  * The run must have been judged. */
 struct subject subject_to_explain(const struct run *run);
+/* The same, except that the text beside a picture has the picture's subject. */
+struct subject subject_of_text(const struct explain *explain);
 
 #endif

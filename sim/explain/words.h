@@ -22,7 +22,8 @@ struct explain {
     const struct explain_options *options;
     /* the faults that the explanation has already named; NULL if each paragraph must stand alone */
     struct map *named;
-    bool below_head; /* the reader has seen the run's most serious harm */
+    bool below_head;                /* the reader has seen the run's most serious harm */
+    const struct subject *pictured; /* what the picture beside the text is about, or NULL */
 };
 
 /* Returns true for the short explanation, which is printed without -v. */

@@ -4,10 +4,14 @@
 #include <string.h>
 
 #include "sim/observe/harms/churn.h"
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/run/account.h"
+#include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
+#include "sim/show/terminal/page.h"
 
 #define RAFT_OUTAGES (SYMPTOMS_OF(COLD_START) | SYMPTOMS_OF(LEADER))
+#define COLD_START_METRICS "startup.* cold_start_ms"
 
 enum marking {
     MARK_WORST, /* the one that the value comes from */
@@ -21,7 +25,7 @@ static const struct {
     uint32_t kinds;
     enum marking marking;
 } measured[] = {
-    {"startup.* cold_start_ms", SYMPTOMS_OF(COLD_START), MARK_WORST},
+    {COLD_START_METRICS, SYMPTOMS_OF(COLD_START), MARK_WORST},
     {"failover_ms convergence_ms not_converged fault.until_repaired_ms fault.recovery_ms",
      RAFT_OUTAGES | SYMPTOMS_OF(PARTITION), MARK_WORST},
     {"outage.longest_ms outage.open_ms failover*", SYMPTOMS_OF(LEADER), MARK_WORST},
@@ -104,14 +108,21 @@ static struct focus focus_on_symptoms(const struct run *run, struct symptom_quer
     if (!best.words ||
         (query.marking == MARK_IF_ALL_COUNT && total.count != (uint64_t)query.value.number))
         return (struct focus){0};
+    struct focus focus = {.words = best.words,
+                          .from_ns = best.from_ns,
+                          .to_ns = best.to_ns,
+                          .kinds = 1U << best.kind,
+                          .partition = best.partition,
+                          .of_loss = best.kind == SYMPTOM_LOSS};
     if (query.marking == MARK_WORST || total.count == best.count)
-        return (struct focus){best.words,      best.from_ns,   best.to_ns,
-                              1U << best.kind, best.partition, best.kind == SYMPTOM_LOSS};
-    const char *words = JOIN(
+        return focus;
+    focus.words = JOIN(
         "; ", symptom_count_text(run, best.kind, total.count),
         IF(best.to_ns > best.from_ns && best.kind != SYMPTOM_LOSS, "at worst, %s", best.words));
-    return (struct focus){words,       total.from_ns,  total.to_ns,
-                          query.kinds, best.partition, best.kind == SYMPTOM_LOSS};
+    focus.from_ns = total.from_ns;
+    focus.to_ns = total.to_ns;
+    focus.kinds = query.kinds;
+    return focus;
 }
 
 /* Returns the symptoms behind a harm that has no period of its own. */
@@ -190,18 +201,183 @@ static struct focus focus_on_check(const struct run *run, const struct subject *
     return focus;
 }
 
+static struct focus focus_on_verdict(const struct run *run, const struct subject *subject)
+{
+    if (subject->harms)
+        return focus_on_harm(run, harms_first_in_table(subject->harms));
+    if (subject->check)
+        return focus_on_check(run, subject);
+    if (subject->kind != SUBJECT_LIVENESS)
+        return (struct focus){0};
+    return focus_on_symptoms(run,
+                             (struct symptom_query){.kinds = RAFT_OUTAGES | SYMPTOMS_OF(PARTITION),
+                                                    .part = subject->part});
+}
+
+/* ---- the part that the text describes ---- */
+
+static bool touches_focus(struct run_part part, const struct focus *focus)
+{
+    return part.kind && part.time.from_ns <= focus->to_ns && focus->from_ns <= part.time.to_ns;
+}
+
+/* Returns the subject's own part if the marked period has it, or else the longest outage there. */
+static struct run_part part_in_focus(const struct run *run, const struct focus *focus)
+{
+    if (touches_focus(focus->subject.part, focus))
+        return focus->subject.part;
+    struct run_part longest = {0};
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_SERVICE, &one);)
+        if (touches_focus(outage_part(run->measures, &one), focus))
+            keep_longest_part(&longest, outage_part(run->measures, &one));
+    return longest;
+}
+
+/* Returns the longest failover, or else a long wait. PART_NONE if the run has neither. */
+static struct run_part main_outage(const struct run *run)
+{
+    const struct interval always = {0, NS_MAX};
+    struct run_part part = longest_outage_part(run->measures, OUTAGES_OF_LEADERS, NULL, always);
+    if (part.kind)
+        return part;
+    const struct metric_ref wait = metric_named("client.wait_ms");
+    part = measure_part(run->measures, &wait, 0, (struct value){0});
+    if (interval_length_ns(part.time) < LONG_WAIT_NS)
+        part = longest_outage_part(run->measures, OUTAGES_OF(WRITES), NULL, always);
+    return interval_length_ns(part.time) < LONG_WAIT_NS ? (struct run_part){0} : part;
+}
+
+static struct run_part cold_start(const struct run *run)
+{
+    struct outage first = {0};
+    return outage_next(run->measures, OUTAGES_OF(LEADER), &first)
+               ? outage_part(run->measures, &first)
+               : (struct run_part){0};
+}
+
+static struct focus unmarked_focus(struct subject subject)
+{
+    return (struct focus){.subject = subject,
+                          .from_ns = subject.part.time.from_ns,
+                          .to_ns = subject.part.time.to_ns,
+                          .partition = subject.part.partition};
+}
+
+/* ---- a run that passed ---- */
+
+/* The part is marked only if a symptom describes most of that period. */
+static struct focus focus_on_part(const struct run *run, struct subject subject)
+{
+    static const uint32_t kinds[PART_OTHER + 1] = {
+        [PART_LEADER] = RAFT_OUTAGES,
+        [PART_PARTITION] = SYMPTOMS_OF(PARTITION),
+        [PART_WRITES] = SYMPTOMS_OF(WRITES),
+        [PART_WAIT] = SYMPTOMS_OF(CLIENT) | SYMPTOMS_OF(CONSUMER),
+        [PART_REQUEST] = SYMPTOMS_OF(CLIENT) | SYMPTOMS_OF(CONSUMER),
+        [PART_FAILURES] = SYMPTOMS_OF(FAILURE)};
+    const struct run_part part = subject.part;
+    const struct window during = {.from_ns = part.time.from_ns, .to_ns = part.time.to_ns + 1};
+    struct focus focus = focus_on_symptoms(
+        run, (struct symptom_query){.kinds = kinds[part.kind], .window = &during, .part = part});
+    if (!focus.words || 2 * interval_overlap_ns(part.time, focus.from_ns, focus.to_ns) <
+                            interval_length_ns(part.time))
+        return unmarked_focus(subject);
+    focus.subject = subject;
+    return focus;
+}
+
+/* Returns no words if the run has no fault. */
+static struct focus focus_on_first_fault(const struct run *run)
+{
+    const struct cluster_state *cluster = run->cluster;
+    const struct page page = {.report = &(struct report){.run = run}, .scenario = run->scenario};
+    for (size_t i = 0; i < cluster->deed_count; i++) {
+        struct deed fault;
+        deeds_join(cluster, i, &fault);
+        if (action_does(fault.action, EFFECT(HEALS) | EFFECT(PROPOSES)))
+            continue;
+        uint64_t end_ns = deed_is_lasting(&fault) ? deed_bar_end_ns(&fault) : fault.began_ns;
+        return (struct focus){.words = "no failover",
+                              .from_ns = fault.began_ns,
+                              .to_ns = min_u64(end_ns, run->simulated_ns),
+                              .sentence = str("The action \"%s\" at %s caused no failover.",
+                                              deed_text(&page, &fault), str_at(fault.began_ns))};
+    }
+    return (struct focus){0};
+}
+
+/* Many metrics measure the cold start if there is no failover, but few objectives are about it. */
+static bool has_part_to_show(const struct run *run, const struct subject *objective)
+{
+    return objective->part.kind && objective->part.kind != PART_OTHER &&
+           (objective->part.time.from_ns >= cold_start(run).time.to_ns ||
+            metric_list_contains(COLD_START_METRICS, objective->check->metric));
+}
+
+/* A short wait outside any failover is normal service, which the words for outages would distort.
+ */
+static struct focus focus_on_objective(const struct run *run, struct subject objective)
+{
+    const struct run_part part = objective.part;
+    struct focus focus = focus_on_part(run, objective);
+    if ((part.kind != PART_WAIT && part.kind != PART_REQUEST) ||
+        interval_length_ns(part.time) >= LONG_WAIT_NS ||
+        longest_outage_part(run->measures, OUTAGES_OF_LEADERS, NULL, part.time).kind)
+        return focus;
+    const char *fault = main_outage(run).kind ? NULL : focus_on_first_fault(run).sentence;
+    focus.sentence =
+        JOIN(" ",
+             str("The wait behind %s began at %s and took only %s.", objective.check->text,
+                 str_at(part.time.from_ns), str_span(interval_length_ns(part.time))),
+             IF(fault, "%s", fault));
+    return focus;
+}
+
+static struct focus focus_on_pass(const struct run *run)
+{
+    const struct objective_answers answers = run_objectives(run);
+    struct subject subject = {0};
+    if (objectives_find(&answers, OBJECTIVE_MET))
+        subject = subject_of_objective(run, deciding_objective(&answers));
+    if (has_part_to_show(run, &subject))
+        return focus_on_objective(run, subject);
+    const struct run_part outage = main_outage(run);
+    if (outage.kind)
+        return focus_on_part(run, (struct subject){.part = outage});
+    const struct focus fault = focus_on_first_fault(run);
+    return fault.words ? fault : unmarked_focus((struct subject){.part = cold_start(run)});
+}
+
+/* ---- any other run ---- */
+
+static struct focus focus_on_trouble(const struct run *run, struct subject subject)
+{
+    /* The page explains a broken rule even if the scenario expects it. */
+    if (run->cluster->stream->judge.broken)
+        subject = subject_of_broken_rule(run);
+    struct focus focus = focus_on_verdict(run, &subject);
+    if (focus.words) {
+        focus.subject = subject;
+        focus.subject.part = part_in_focus(run, &focus);
+        return focus;
+    }
+    if (!subject.part.kind && run->account.harms)
+        subject.part = subject_of_harm(run, account_most_serious(&run->account)).part;
+    if (!subject.part.kind)
+        subject.part = main_outage(run);
+    if (!subject.part.kind)
+        subject.part = cold_start(run);
+    struct focus unmarked = unmarked_focus(subject);
+    unmarked.kinds = focus.kinds;
+    return unmarked;
+}
+
 struct focus run_focus(const struct run *run)
 {
-    const struct subject subject = run_judgement(run).subject;
-    struct focus focus = {0};
-    if (subject.harms)
-        focus = focus_on_harm(run, harms_first_in_table(subject.harms));
-    else if (subject.check)
-        focus = focus_on_check(run, &subject);
-    else if (subject.kind == SUBJECT_LIVENESS)
-        focus = focus_on_symptoms(
-            run, (struct symptom_query){.kinds = RAFT_OUTAGES | SYMPTOMS_OF(PARTITION),
-                                        .part = subject.part});
+    const struct judgement judgement = run_judgement(run);
+    bool passed = judgement.word == JUDGED_PASS && !run->cluster->stream->judge.broken;
+    struct focus focus = passed ? focus_on_pass(run) : focus_on_trouble(run, judgement.subject);
+    focus.passed = passed;
     const char *from = str_at(focus.from_ns), *to = str_at(focus.to_ns);
     if (focus.of_loss)
         focus.words = str("%s: %s; the oldest was sent at %s", to, focus.words, from);

@@ -113,3 +113,34 @@ holds "slow requests are marked where they happened" check_marks '"request.laten
     --set 'timeline=[{"at": "10s", "do": "disk-slow", "node": "followers", "fsync": "300ms", "for": "3s"}]'
 holds "failed requests get a row" check_marks '"client.failed_share": "<= 1%"' \
     "any(row['name'] == 'failed' for row in facts['symptoms'])" --set 'clients[0].timeout=500ms' --set "$faults"
+
+# Plots $folder/calm.json, and checks a condition on a page that passes. Arguments: condition, flags.
+pass_shows()
+{
+    plot_scenario "$folder/calm.json" "${@:2}" >"$folder/out" 2>&1 &&
+        page_satisfies "facts['verdict'] == 'PASS' and $1"
+}
+follower='timeline=[{"at": "5s", "do": "crash", "node": "follower", "for": "3s"}]'
+holds "a pass with two failovers is about the longer one, although a client waited longer in the other" pass_shows "
+    facts['subject']['at'] == 22e6 and facts['gist'].startswith('The longest outage began at 22.000 s') and
+    max(facts['symptoms'][0]['shapes'], key=lambda wait: wait['end'] - wait['at'])['at'] < 9e6" \
+    --set duration=40s --set 'cluster={"nodes": 5, "raft": {"preset": "nomad"}, "zones": ["a", "b", "c"]}' \
+    --set 'network={"transport": "tcp", "latency": "1ms"}' --set 'disk.fsync={"lognormal": ["3ms", 0.6]}' \
+    --set 'clients=[{"propose": {"every": "200ms"}, "timeout": "5s"}]' \
+    --set 'timeline=[{"at": "8s", "do": "crash", "node": "zone:leader", "power": true, "for": "4s"},
+                     {"at": "22s", "do": "crash", "node": "leader", "for": "4s"}]'
+holds "the default limit begins with that failover" page_satisfies "
+    facts['limit']['at'] == 22e6 and 'by default' in facts['limit']['words']"
+holds "the plot has that limit too" grep -q 'by default, until' "$folder"/pictures/*.gp
+holds "a pass is about the objective that it quotes, and draws its limit" pass_shows "
+    facts['limit']['at'] == facts['subject']['at'] == facts['limit']['end'] - 9e6 and
+    facts['gist'].startswith('Client 1') and 'waited' in facts['focus']['words']" \
+    --set "$faults" --set 'objectives={"client.wait_ms": "<= 9s"}'
+holds "a limit on a total is not drawn on one of its outages" pass_shows "'outage.total_ms' not in facts.get('limit', {}).get('words', '')" \
+    --set "$faults" --set 'objectives={"outage.total_ms": "<= 9s"}'
+holds "a pass without a failover is about its fault, and not the cold start" pass_shows "
+    facts['subject'] == {'at': 5e6, 'end': 8e6} and 'caused no failover' in facts['gist'].split('. ')[0]" \
+    --set "$follower" --set 'objectives={"convergence_ms": "<= 9s"}'
+holds "a pass in which nothing happened is about the cold start" pass_shows "facts['subject']['at'] == 0"
+holds "a missed limit is drawn inside the wait that missed it" check_marks '"client.wait_ms": "<= 200ms"' \
+    "facts['limit']['end'] == facts['subject']['at'] + 2e5 < facts['subject']['end']" --set "$faults"

@@ -3,6 +3,7 @@
 usage: picture_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Even seeds have topics. Prints each violation, keeps its files in FOLDER, and counts the situations that occurred.
 tests/pages/picture.test.js checks that the page's first view contains the period in `focus`."""
+import math
 import re
 import sys
 from collections.abc import Iterator
@@ -32,6 +33,15 @@ def missing_shapes(result: Json, facts: Json) -> Iterator[str]:
         yield f"the page shows {lost} lost records"
 
 
+def mismatched_subject(facts: Json) -> Iterator[str]:
+    subject, focus = facts["subject"], facts.get("focus")
+    if focus and (subject["end"] < focus["at"] or focus["end"] < subject["at"]):
+        yield f"the text is about {subject}, but {focus} is marked"
+    longest = re.match(r"the longest failover took ([\d.]+) (m?s)\b", facts["judged"])
+    if longest and not math.isclose(subject["end"] - subject["at"], float(longest[1]) * UNITS_US[longest[2]], rel_tol=0.01):
+        yield f"{subject} is not the failover in: {facts['judged']}"
+
+
 @law("limit", "harm", *FEATURES)
 def reason_is_drawn(case: Case) -> Iterator[str]:
     """Every wait and loss is a shape. If the reason names trouble, both pictures mark a period that is long enough."""
@@ -43,6 +53,7 @@ def reason_is_drawn(case: Case) -> Iterator[str]:
     page = case.folder / case.command("plot", "scenario.json", "--out", "out").splitlines()[0]
     facts = page_data(page)
     yield from missing_shapes(result, facts)
+    yield from mismatched_subject(facts)
     reason, focus = facts["judged"].split(". ")[0], facts.get("focus")
     if facts["verdict"] == "PASS" or not TROUBLE.search(reason):
         return

@@ -205,6 +205,18 @@ test('the visible picture is saved as an SVG with the same words, and as a PNG o
   assert.deepEqual(page.wrong, []);
 });
 
+test('a pass opens on what its first line quotes, and draws the limit', async () => {
+  for (const [limit, which, ...flags] of [
+    [/^limit: .* by default/, /^outage 1 of 1$/, 'leader-crash'],
+    [/^limit: failover_ms <= 20s/, /^partition outage/, 'kraft-broker-crash', '--set', 'objectives={"failover_ms": "<= 20s"}'],
+  ]) {
+    const page = await open(plot(...flags));
+    assert.equal(await text(page, '#verdict'), 'PASS');
+    assert.match(await text(page, '#which'), which);
+    assert.ok((await drawnTexts(page)).some(({words}) => limit.test(words)));
+  }
+});
+
 test('the first screen shows the whole period that decided the verdict', async () => {
   for (const [label, ...flags] of [
     [/group billing received nothing/, 'kraft-offsets-one-replica'],

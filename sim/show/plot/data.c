@@ -239,6 +239,7 @@ void plot_open(struct plot *plot, const struct report *report)
 {
     size_t count = report->run->cluster->deed_count;
     *plot = (struct plot){.report = report, .focus = run_focus(report->run)};
+    plot->limit = limit_of_focus(report->run, &plot->focus);
     plot->symptoms = symptoms_to_draw(report->run, plot->focus.kinds);
     choose_lanes(plot);
     read_gauges(plot);

@@ -2,7 +2,7 @@
 #ifndef SIM_SHOW_PLOT_DATA_H
 #define SIM_SHOW_PLOT_DATA_H
 
-#include "sim/show/focus.h"
+#include "sim/show/focus_limit.h"
 #include "sim/show/output.h"
 #include "sim/show/plot/led.h"
 
@@ -53,6 +53,7 @@ struct plot {
     uint32_t most[ISR_GAUGE_COUNT]; /* at one time; 0: the gauge is not drawn */
     struct led led;
     struct focus focus;
+    struct focus_limit limit;
     struct symptoms symptoms;
 };
 

@@ -213,20 +213,46 @@ static uint32_t focus_height(const struct plot *plot)
     return lines ? lines * LINE + FOCUS_BAR : 0;
 }
 
-/* Marks the period that decided the verdict. */
+/* Marks the period that the verdict is about. */
 static void draw_focus(const struct sheet *sheet)
 {
     const struct focus *focus = &sheet->plot->focus;
     struct strs lines = focus_lines(sheet->plot);
     if (!lines.count)
         return;
+    const char *colour = focus->passed ? "#00694e" : "#b3261e";
     double from = plot_column(sheet->plot, focus->from_ns), left = from, y = sheet->symptoms;
     for (size_t i = 0; i < lines.count; i++)
         left = fmin(left, PLOT_RIGHT - label_width(lines.items[i], LABEL_POINTS));
     for (size_t i = 0; i < lines.count; i++, y += LINE)
-        put(sheet, left, y + LINE / 2.0, lines.items[i], "left font ',10' tc rgb '#b3261e'");
+        put(sheet, left, y + LINE / 2.0, lines.items[i],
+            str("left font ',10' tc rgb '%s'", colour));
     double to = plot_column(sheet->plot, focus->to_ns);
-    put_box(sheet, (struct pixel_box){from - 1, y, to + 2, y + FOCUS_BAR - 5}, "#b3261e");
+    put_box(sheet, (struct pixel_box){from - 1, y, to + 2, y + FOCUS_BAR - 5}, colour);
+}
+
+static uint32_t limit_height(const struct plot *plot)
+{
+    return plot->limit.words ? LINE + FOCUS_BAR : 0;
+}
+
+/* Draws the time that the limit allows as a bracket, which is open if the run ends first. */
+static void draw_limit(const struct sheet *sheet)
+{
+    const struct plot *plot = sheet->plot;
+    if (!plot->limit.words)
+        return;
+    double top = sheet->symptoms + focus_height(plot), y = top + 4;
+    double from = plot_column(plot, plot->limit.time.from_ns);
+    double to = plot_column(plot, plot->limit.time.to_ns);
+    put(sheet, PLOT_LEFT - 8, y, "limit", "right font ',10'");
+    put_box(sheet, (struct pixel_box){from - 1, y - 1, fmin(to, PLOT_RIGHT), y + 1}, "#000000");
+    put_box(sheet, (struct pixel_box){from - 1, top, from + 1, y + 4}, "#000000");
+    if (to <= PLOT_RIGHT)
+        put_box(sheet, (struct pixel_box){to - 1, top, to + 1, y + 4}, "#000000");
+    const char *words = wrapped(plot->limit.words, PLOT_RIGHT - PLOT_LEFT).items[0];
+    put(sheet, fmin(from, PLOT_RIGHT - label_width(words, LABEL_POINTS)), top + 8 + LINE / 2.0,
+        words, "left font ',10'");
 }
 
 /* Places the bars and labels of a row of waits, outages or events, from left to right. */
@@ -308,7 +334,7 @@ static struct row_layout row_from(const struct plot *plot, size_t first)
 static void draw_symptoms(const struct sheet *sheet)
 {
     const struct plot *plot = sheet->plot;
-    uint32_t y = sheet->symptoms + focus_height(plot);
+    uint32_t y = sheet->symptoms + focus_height(plot) + limit_height(plot);
     for (size_t i = 0; i < plot->symptoms.count; i = symptom_row_end(&plot->symptoms, i)) {
         y += symptom_row_height(row_from(plot, i));
         draw_symptom_row(sheet, row_from(plot, i), y);
@@ -317,7 +343,7 @@ static void draw_symptoms(const struct sheet *sheet)
 
 static uint32_t symptoms_height(const struct plot *plot)
 {
-    uint32_t height = focus_height(plot);
+    uint32_t height = focus_height(plot) + limit_height(plot);
     for (size_t i = 0; i < plot->symptoms.count; i = symptom_row_end(&plot->symptoms, i))
         height += symptom_row_height(row_from(plot, i));
     return height;
@@ -588,6 +614,7 @@ static void write_script(const void *of, FILE *out)
     brokers(sheet);
     lanes(sheet);
     draw_focus(sheet);
+    draw_limit(sheet);
     draw_symptoms(sheet);
     legend(sheet, true);
     foot(sheet);

@@ -14,6 +14,7 @@
 #include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/show/action_notes.h"
+#include "sim/show/focus_limit.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
@@ -261,11 +262,43 @@ static cJSON *shape_json(uint64_t from_ns, uint64_t to_ns, const char *words)
                   KEY("words", words));
 }
 
-/* Adds "focus" and the rows of "symptoms". Leaders' outages need no row: they are in "outages". */
-static void add_symptoms_json(const struct page_source *source, cJSON *tree)
+static bool has_outage_bar(const cJSON *tree, struct interval time)
+{
+    const cJSON *outage;
+    cJSON_ArrayForEach(
+        outage, cJSON_GetObjectItem(
+                    tree, "outages")) if (cJSON_GetObjectItem(outage, "at")->valuedouble ==
+                                              (double)ns_to_us_rounded_up(time.from_ns) &&
+                                          cJSON_GetObjectItem(outage, "end")->valuedouble ==
+                                              (double)ns_to_us_rounded_up(time.to_ns)) return true;
+    return false;
+}
+
+/* Adds "subject", the period that the text describes, and its "limit". Adds "focus" if a period
+ * around it needs a mark. In a run that passed, an outage with its own bar needs none. */
+static void add_focus_json(const struct page_source *source, cJSON *tree)
 {
     const struct focus *focus = &source->focus;
-    struct symptoms all = symptoms_to_draw(source->report->run, focus->kinds);
+    const struct focus_limit limit = limit_of_focus(source->report->run, focus);
+    const struct run_part part = focus->subject.part;
+    const struct interval time =
+        part.kind ? part.time : (struct interval){focus->from_ns, focus->to_ns};
+    bool has_bar = focus->passed && has_outage_bar(tree, time);
+    ADD_KEYS(tree,
+             KEY("subject", OBJECT(KEY("at", microseconds_json(time.from_ns)),
+                                   KEY("end", microseconds_json(time.to_ns)))),
+             KEY_IF(limit.words, "limit",
+                    shape_json(limit.time.from_ns, limit.time.to_ns, limit.words)));
+    if (focus->words && !has_bar)
+        ADD_KEYS(tree, KEY("focus", ADD_KEYS(shape_json(focus->from_ns, focus->to_ns, focus->words),
+                                             KEY_IF(focus->of_loss, "lost",
+                                                    microseconds_json(focus->to_ns)))));
+}
+
+/* Adds the rows of "symptoms". Leaders' outages need no row: they are in "outages". */
+static void add_symptoms_json(const struct page_source *source, cJSON *tree)
+{
+    struct symptoms all = symptoms_to_draw(source->report->run, source->focus.kinds);
     cJSON *rows = cJSON_AddArrayToObject(tree, "symptoms"), *shapes = NULL;
     for (size_t i = 0; i < all.count; i++) {
         const struct symptom *one = &all.items[i];
@@ -278,10 +311,6 @@ static void add_symptoms_json(const struct page_source *source, cJSON *tree)
         ADD_ITEM(shapes, shape_json(one->from_ns, one->to_ns, one->words));
     }
     free(all.items);
-    if (focus->words)
-        ADD_KEYS(tree, KEY("focus", ADD_KEYS(shape_json(focus->from_ns, focus->to_ns, focus->words),
-                                             KEY_IF(focus->of_loss, "lost",
-                                                    microseconds_json(focus->to_ns)))));
 }
 
 /* ---- the run ---- */
@@ -300,7 +329,7 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
 
 /* A story about a partition or a client is told as briefly as `explain` does by default, without
  * unrelated elections. The picture does not show why a producer's wait outlasted an election. */
-static const char *gist_text(const struct explain *explain)
+static const char *gist_text(const struct explain *explain, const struct focus *focus)
 {
     static const struct explain_options by_default;
     const struct story story = story_of(explain);
@@ -310,7 +339,7 @@ static const char *gist_text(const struct explain *explain)
     const char *summary = summary_text(&teller);
     const char *faults =
         story.kind == STORY_OF_PARTITION ? partition_faults_text(explain, &story.partition) : "";
-    return SENTENCES(summary, faults,
+    return SENTENCES(IF(focus->sentence, "%s", focus->sentence), summary, faults,
                      story.partition.found ? partition_old_leader_text(explain, &story.partition)
                                            : "");
 }
@@ -325,6 +354,8 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
         head.ran = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
     struct explain explain = *source->explain;
     explain.below_head = true;
+    /* A focus with its own sentence leaves the rest of the text to the run's outages. */
+    explain.pictured = source->focus.sentence ? &(struct subject){0} : &source->focus.subject;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
              KEYS_OF(head_to_json(&head)));
@@ -334,7 +365,8 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
              KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
-             KEY("gist", gist_text(&explain)), KEY("replay", report_replay(source->report)),
+             KEY("gist", gist_text(&explain, &source->focus)),
+             KEY("replay", report_replay(source->report)),
              KEY("end", microseconds_json(run->simulated_ns)),
              KEY("count", source->recording->count), KEY("seen", source->recording->seen));
 }
@@ -364,6 +396,7 @@ cJSON *page_data_json(const struct page_source *source)
     add_campaigns_json(source, tree);
     add_outages_json(source, tree);
     add_symptoms_json(source, tree);
+    add_focus_json(source, tree);
     add_what_if_menu(source, tree);
     return tree;
 }

@@ -42,13 +42,13 @@ function computeLayout(scene, width) {
   const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
   g.font = BOLD;
   const focusLines = facts.focus ? wrapText(g, facts.focus.words, width - left - 16) : [];
-  const symptoms = focusHeight(focusLines) + symptomRows(scene).length * (ROW + 2);
+  const symptoms = focusHeight(focusLines) + limitHeight(scene) + symptomRows(scene).length * (ROW + 2);
   const room = (inPlayground ? 370 : 430) - symptoms - partitionRows(scene).length * PARTITION;
   const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(room / count)));
   const rows = Math.min(3, scene.faultRows);
   const causeLines = facts.outages.reduce((most, outage) => Math.max(most, wrapCause(scene, outage, width - left).length), 1);
   const bars = AXIS + (causeLines - 1) * LABEL_HEIGHT;
-  const rowsTop = bars + 2 * ROW + 4 + rows * ROW + 8 + symptoms, top = rowsTop + partitionRows(scene).length * PARTITION;
+  const rowsTop = bars + 2 * ROW + 4 + rows * ROW + (facts.limit && !facts.focus ? 0 : 8) + symptoms, top = rowsTop + partitionRows(scene).length * PARTITION;
   scene.size = {width, narrow, left, rows, lane, bars, top, rowsTop, focusLines, span: width - left, height: top + lane * count + 4};
 }
 
@@ -194,23 +194,39 @@ function drawFaults(scene) {
 /* ---- the reason for the verdict, and the rows of waits, losses and elections ---- */
 
 const FOCUS_LINE = 15;
+const hasPassed = facts => facts.verdict === 'PASS';
 const focusHeight = lines => lines.length && (lines.length + 1) * FOCUS_LINE;
+const limitHeight = ({run}) => run.facts.limit ? ROW + 2 : 0;
 const symptomRows = ({run}) => run.facts.symptoms ?? [];
 const symptomRowTop = (scene, i) => scene.size.rowsTop - (symptomRows(scene).length - i) * (ROW + 2);
+const limitTop = scene => symptomRowTop(scene, 0) - limitHeight(scene);
 
-/* Marks the period that decided the verdict with a labelled bar, and a line at each end. */
+/* Marks the period that the verdict is about with a labelled bar, and a line at each end. */
 function drawFocus(scene) {
   const {g, size} = scene, {focus} = scene.run.facts, at = focus && visibleRange(scene, focus.at, focus.end);
   if (!at) return;
-  const lines = size.focusLines, y = symptomRowTop(scene, 0) - focusHeight(lines), bar = y + 3 + lines.length * FOCUS_LINE;
+  const lines = size.focusLines, y = limitTop(scene) - focusHeight(lines), bar = y + 3 + lines.length * FOCUS_LINE;
+  const colour = hasPassed(scene.run.facts) ? 'good' : 'no';
   g.font = BOLD;
   const width = Math.max(...lines.map(line => widthOf(g, line))) + 12;
   const x = Math.max(size.left, Math.min((at[0] + at[1] - width) / 2, size.width - width));
-  const on = fillBox(scene, 'no', [x, y - 2, width, bar - y + 2]);
-  fillBox(scene, 'no', [at[0] - 2, bar, at[1] - at[0] + 4, 6]);
+  const on = fillBox(scene, colour, [x, y - 2, width, bar - y + 2]);
+  fillBox(scene, colour, [at[0] - 2, bar, at[1] - at[0] + 4, 6]);
   lines.forEach((line, i) => addLabel(scene, {texts: [line], x: x + 3, ys: [y + 12 + i * FOCUS_LINE], on, font: BOLD, colour: 'paper'}));
-  for (const time of [focus.at, focus.end]) scene.rules.push({x: timeToX(scene, time), top: bar, width: 1});
+  for (const time of [focus.at, focus.end]) scene.rules.push({x: timeToX(scene, time), top: bar, width: 1, colour});
   scene.hits.push({box: [at[0] - 4, y, at[1] + 4, bar + 6], say: focus.words});
+}
+
+/* Draws the time that the limit allows as a bracket, which is open on a side that is out of view. */
+function drawLimit(scene) {
+  const {limit} = scene.run.facts, at = limit && visibleRange(scene, limit.at, limit.end);
+  if (!at) return;
+  const y = limitTop(scene), line = y + LABEL_HEIGHT + 1, length = formatDuration(limit.end - limit.at);
+  fillBox(scene, 'ink', [at[0], line, at[1] - at[0], 2]);
+  if (limit.at >= scene.from) fillBox(scene, 'ink', [at[0], line - 7, 2, 11]);
+  if (limit.end <= scene.to) fillBox(scene, 'ink', [at[1] - 2, line - 7, 2, 11]);
+  addLabel(scene, {texts: [`limit: ${limit.words}`, `limit: ${length}`], x: at[0] + 3, ys: [y + ASCENT], colour: 'ink'}, FIRST);
+  scene.hits.push({box: [at[0], y, at[1], line + 5], say: `limit: ${limit.words}`});
 }
 
 /* Draws a row's periods as bars and its events as ticks. */
@@ -658,16 +674,17 @@ function drawViolation(scene) {
   const x = timeToX(scene, broken.at), ys = [];
   for (let y = size.height - 14; y > size.top; y -= 4) ys.push(y);
   const label = {texts: [`broken: ${broken.rule}`], ys, font: BOLD, colour: 'no'};
-  scene.rules.push({x, top: AXIS, width: 2.5});
+  scene.rules.push({x, top: AXIS, width: 2.5, colour: 'no'});
   labelLater(scene, () => placeLabel(scene, {...label, x: x - 4, align: 'right', reach: 0}) ??
     placeLabel(scene, {...label, x: x + 4}), FIRST);
 }
 
 /* Draws the vertical lines of the focus and the violation, with a gap at each label. */
 function drawRules(scene) {
-  scene.g.fillStyle = scene.ink.no;
-  for (const {x, top, width} of scene.rules)
+  for (const {x, top, width, colour} of scene.rules) {
+    scene.g.fillStyle = scene.ink[colour];
     for (const [from, to] of rangesBetweenLabels(scene, x, top)) scene.g.fillRect(x - width / 2, from, width, to - from);
+  }
 }
 
 /* Redraws the whole canvas for the visible time range. */
@@ -685,6 +702,7 @@ function drawScene(scene) {
   drawOutages(scene);
   drawFaults(scene);
   drawFocus(scene);
+  drawLimit(scene);
   symptomRows(scene).forEach((row, i) => drawSymptomRow(scene, row, symptomRowTop(scene, i)));
   drawLanes(scene);
   drawDiskWrites(scene);

@@ -49,7 +49,7 @@ function loadPage(scene, {name, description, run}) {
 /* Plays a new scenario from where its picture opens. If nothing happens in it, shows the heartbeats of its first leader. */
 function showNewScenario(scene, page) {
   const {facts} = page.run, elected = nextTimeWithLeader(page.run, 0);
-  const isCalm = elected !== null && !facts.focus && !facts.faults.length && facts.outages.length === 1;
+  const isCalm = elected !== null && (hasPassed(facts) || !facts.focus) && !facts.faults.length && facts.outages.length === 1;
   $('routine').checked = isCalm;
   loadPage(scene, page);
   if (opensOnViolation(facts)) return showViolation(scene);

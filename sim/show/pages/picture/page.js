@@ -120,6 +120,13 @@ function longestOutageIndex({outages, end}) {
     outages[best].startup || length(outage) > length(outages[best]) ? i : best, 0);
 }
 
+/* Shows a time range. If the limit begins in it, the view includes the limit's end, unless that would squeeze the range. */
+function showWithLimit(scene, from, to, glides) {
+  const {scale, run: {facts: {limit, end}}} = scene, width = until => scale.place(until) - scale.place(from);
+  const isNear = limit && from <= limit.at && limit.at <= to && limit.end <= end && width(limit.end) < 1.5 * width(to);
+  showTimeRange(scene, from, isNear ? Math.max(to, limit.end) : to, glides);
+}
+
 /* Moves the view and the time cursor to outage `i`, and shows its name and explanation. `glides` animates the move. */
 function showOutage(scene, i, glides) {
   const {facts} = scene.run, outage = facts.outages[i], end = outage.end ?? facts.end;
@@ -130,7 +137,7 @@ function showOutage(scene, i, glides) {
   const {scale} = scene, from = Math.min(outage.at, lastHeard), span = scale.place(end) - scale.place(from);
   /* Leave room to show the next leader. */
   const after = outage.partitions ? Math.max(span / 8, 2 * scale.usual) : 2 * scale.usual;
-  showTimeRange(scene, from, scale.time(scale.place(end) + after), glides);
+  showWithLimit(scene, from, scale.time(scale.place(end) + after), glides);
   const name = outageName(facts, i), told = outage.told ?? facts.partitions?.told ?? [];
   scene.outage = i;
   $('which').textContent = name;
@@ -141,18 +148,36 @@ function showOutage(scene, i, glides) {
   setCursor(scene, outage.at);
 }
 
-/* Shows the period that decided the verdict, with the explanation of the outage that overlaps it most. */
-function showFocus(scene) {
-  const {scale, run: {facts}} = scene, {focus, outages} = facts;
-  const overlaps = outages.map(({at, end}) => Math.min(end ?? facts.end, focus.end) - Math.max(at, focus.at));
-  const nearest = overlaps.reduce((best, overlap, i) => overlap > overlaps[best] ? i : best, 0), outage = outages[nearest];
+/* Returns the index of the outage that is the period, or else overlaps it most, and the overlap. That is negative if
+ * they are apart. */
+function nearestOutage(facts, period) {
+  const overlaps = facts.outages.map(({at, end}) => Math.min(end ?? facts.end, period.end) - Math.max(at, period.at));
+  const same = facts.outages.findIndex(({at, end}) => at === period.at && (end ?? facts.end) === period.end);
+  const nearest = same >= 0 ? same : overlaps.reduce((best, overlap, i) => overlap > overlaps[best] ? i : best, 0);
+  return [nearest, overlaps[nearest]];
+}
+
+/* Widens a period to include all faults. A short wait means little without them. */
+const withFaults = (period, {faults}) => faults.reduce(
+  ({at, end}, fault) => ({at: Math.min(at, fault.at), end: Math.max(end, fault.end ?? fault.at)}), period);
+
+/* Shows the period that the page's text is about, with the explanation of the outage that overlaps it most. */
+function showSubject(scene) {
+  const {scale, run: {facts}} = scene, {subject, focus, outages} = facts, period = focus ?? subject;
+  const [nearest, overlap] = nearestOutage(facts, subject), outage = outages[nearest];
   showOutage(scene, nearest, false);
-  const from = overlaps[nearest] < 0 ? focus.at : Math.min(focus.at, outage.session?.[1] ?? outage.at);
+  if (!focus && outage.at <= subject.at && subject.end <= (outage.end ?? facts.end)) return;
+  const {at, end} = overlap < 0 && hasPassed(facts) ? withFaults(period, facts) : period;
+  const from = overlap < 0 ? at : Math.min(at, outage.session?.[1] ?? outage.at);
   const shifted = (time, units) => scale.time(scale.place(time) + units * scale.usual);
-  showTimeRange(scene, Math.max(0, shifted(from, -4)), shifted(focus.end, 4), false);
-  const spansOthers = outages.some(({end}) => end !== null && end > focus.at && end < outage.at);
-  if (overlaps[nearest] < 0 || spansOthers || (outage.startup && outage.end !== null && outage.end < focus.end)) $('which').textContent = 'verdict';
-  setCursor(scene, focus.lost ?? focus.at);
+  showWithLimit(scene, Math.max(0, shifted(from, -4)), shifted(Math.min(end, facts.end), 4), false);
+  const spansOthers = outages.some(other => other.end !== null && other.end > period.at && other.end < outage.at);
+  if (overlap < 0 || spansOthers || (outage.startup && outage.end !== null && outage.end < period.end)) $('which').textContent = 'verdict';
+  if (overlap < 0) {
+    $('told').textContent = '';
+    fillExplanationList($('story'), []);
+  }
+  setCursor(scene, focus?.lost ?? period.at);
 }
 
 /* Moves the time cursor to `time`, and shows the outage that contains that time, if any. */
@@ -402,7 +427,7 @@ function findMarks({records, kinds}) {
   return {marks, commands, logged};
 }
 
-/* Replaces everything that depends on the run, and shows what decided its verdict, or else its longest outage. */
+/* Replaces everything that depends on the run, and shows its subject. Real logs have none, and show their longest outage. */
 function loadRun(scene, run) {
   const {facts} = run;
   pause(scene);
@@ -420,7 +445,7 @@ function loadRun(scene, run) {
   showVerdictAndResults(run);
   fillOutageAndCampaignTables(scene);
   makeCluster(scene, target => openWhatIf(scene, target));
-  if (facts.focus) showFocus(scene);
+  if (facts.subject) showSubject(scene);
   else showOutage(scene, longestOutageIndex(facts), false);
   selectEvent(scene, -1);
 }

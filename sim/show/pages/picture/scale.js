@@ -19,7 +19,7 @@ function timesOfDrawnEvents({run, marks, routine}) {
   for (const {at, end, parts} of facts.outages)
     times.push(at, end ?? facts.end, ...parts.map(part => part[1]));
   for (const {shapes} of facts.symptoms ?? []) for (const {at, end} of shapes) times.push(at, end);
-  if (facts.focus) times.push(facts.focus.at, facts.focus.end);
+  for (const period of [facts.subject, facts.focus]) if (period) times.push(period.at, period.end);
   return Float64Array.from(times).sort();
 }
 
