@@ -6,9 +6,9 @@
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/run/account.h"
+#include "sim/observe/timeline/strip.h"
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
-#include "sim/show/terminal/page.h"
 
 #define RAFT_OUTAGES (SYMPTOMS_OF(COLD_START) | SYMPTOMS_OF(LEADER))
 #define COLD_START_METRICS "startup.* cold_start_ms"
@@ -286,24 +286,16 @@ static struct focus focus_on_part(const struct run *run, struct subject subject)
     return focus;
 }
 
-/* Returns no words if the run has no fault. */
-static struct focus focus_on_first_fault(const struct run *run)
+/* Skips the actions that only shaped the cold start. Returns NULL if there is no other fault. */
+static const struct deed *first_fault(const struct run *run)
 {
-    const struct cluster_state *cluster = run->cluster;
-    const struct page page = {.report = &(struct report){.run = run}, .scenario = run->scenario};
-    for (size_t i = 0; i < cluster->deed_count; i++) {
-        struct deed fault;
-        deeds_join(cluster, i, &fault);
-        if (action_does(fault.action, EFFECT(HEALS) | EFFECT(PROPOSES)))
-            continue;
-        uint64_t end_ns = deed_is_lasting(&fault) ? deed_bar_end_ns(&fault) : fault.began_ns;
-        return (struct focus){.words = "no failover",
-                              .from_ns = fault.began_ns,
-                              .to_ns = min_u64(end_ns, run->simulated_ns),
-                              .sentence = str("The action \"%s\" at %s caused no failover.",
-                                              deed_text(&page, &fault), str_at(fault.began_ns))};
+    for (size_t i = 0; i < run->cluster->deed_count; i++) {
+        const struct deed *one = &run->cluster->deeds[i];
+        if (!action_does(one->action, EFFECT(HEALS) | EFFECT(PROPOSES)) &&
+            deed_bar_end_ns(one) >= cold_start(run).time.to_ns)
+            return one;
     }
-    return (struct focus){0};
+    return NULL;
 }
 
 /* Many metrics measure the cold start if there is no failover, but few objectives are about it. */
@@ -314,23 +306,11 @@ static bool has_part_to_show(const struct run *run, const struct subject *object
             metric_list_contains(COLD_START_METRICS, objective->check->metric));
 }
 
-/* A short wait outside any failover is normal service, which the words for outages would distort.
- */
-static struct focus focus_on_objective(const struct run *run, struct subject objective)
+static bool is_routine_wait(const struct run *run, struct run_part part)
 {
-    const struct run_part part = objective.part;
-    struct focus focus = focus_on_part(run, objective);
-    if ((part.kind != PART_WAIT && part.kind != PART_REQUEST) ||
-        interval_length_ns(part.time) >= LONG_WAIT_NS ||
-        longest_outage_part(run->measures, OUTAGES_OF_LEADERS, NULL, part.time).kind)
-        return focus;
-    const char *fault = main_outage(run).kind ? NULL : focus_on_first_fault(run).sentence;
-    focus.sentence =
-        JOIN(" ",
-             str("The wait behind %s began at %s and took only %s.", objective.check->text,
-                 str_at(part.time.from_ns), str_span(interval_length_ns(part.time))),
-             IF(fault, "%s", fault));
-    return focus;
+    return (part.kind == PART_WAIT || part.kind == PART_REQUEST) &&
+           interval_length_ns(part.time) < LONG_WAIT_NS &&
+           !longest_outage_part(run->measures, OUTAGES_OF_LEADERS, NULL, part.time).kind;
 }
 
 static struct focus focus_on_pass(const struct run *run)
@@ -339,13 +319,22 @@ static struct focus focus_on_pass(const struct run *run)
     struct subject subject = {0};
     if (objectives_find(&answers, OBJECTIVE_MET))
         subject = subject_of_objective(run, deciding_objective(&answers));
-    if (has_part_to_show(run, &subject))
-        return focus_on_objective(run, subject);
     const struct run_part outage = main_outage(run);
+    const struct deed *fault = outage.kind ? NULL : first_fault(run);
+    if (has_part_to_show(run, &subject)) {
+        struct focus focus = focus_on_part(run, subject);
+        focus.is_routine_wait = is_routine_wait(run, subject.part);
+        focus.fault = focus.is_routine_wait ? fault : NULL;
+        return focus;
+    }
     if (outage.kind)
         return focus_on_part(run, (struct subject){.part = outage});
-    const struct focus fault = focus_on_first_fault(run);
-    return fault.words ? fault : unmarked_focus((struct subject){.part = cold_start(run)});
+    if (!fault)
+        return unmarked_focus((struct subject){.part = cold_start(run)});
+    return (struct focus){.words = "no failover",
+                          .from_ns = fault->began_ns,
+                          .to_ns = min_u64(deed_bar_end_ns(fault), run->simulated_ns),
+                          .fault = fault};
 }
 
 /* ---- any other run ---- */

@@ -16,8 +16,9 @@ struct focus {
     uint32_t partition; /* 1 + a partition that the picture must show, or 0 */
     bool of_loss;       /* from_ns is when the oldest lost record was sent; the harm is at to_ns */
     bool passed;        /* the verdict is PASS, so the period is no trouble */
-    /* If the run passed and the period is no outage, the sentence that begins the page's text. */
-    const char *sentence;
+    /* These are set only for a PASS. */
+    bool is_routine_wait;     /* the period is a short wait outside any failover */
+    const struct deed *fault; /* the first fault of a run without any outage, or NULL */
 };
 
 struct focus run_focus(const struct run *run);

@@ -327,6 +327,17 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
                                   KEY("told", lines_to_json(violation_lines(source->explain))))));
 }
 
+/* Describes a subject that is no outage. The words for outages would make it sound like one. */
+static const char *no_outage_text(const struct explain *explain, const struct focus *focus)
+{
+    const struct interval wait = focus->subject.part.time;
+    return SENTENCES(
+        IF(focus->is_routine_wait, "The wait that %s measured began at %s and took %s.",
+           focus->subject.check->text, str_at(wait.from_ns), str_span(interval_length_ns(wait))),
+        IF(focus->fault, "The action \"%s\" at %s caused no failover.",
+           deed_text(&explain->page, focus->fault), str_at(focus->fault->began_ns)));
+}
+
 /* A story about a partition or a client is told as briefly as `explain` does by default, without
  * unrelated elections. The picture does not show why a producer's wait outlasted an election. */
 static const char *gist_text(const struct explain *explain, const struct focus *focus)
@@ -339,7 +350,7 @@ static const char *gist_text(const struct explain *explain, const struct focus *
     const char *summary = summary_text(&teller);
     const char *faults =
         story.kind == STORY_OF_PARTITION ? partition_faults_text(explain, &story.partition) : "";
-    return SENTENCES(IF(focus->sentence, "%s", focus->sentence), summary, faults,
+    return SENTENCES(no_outage_text(explain, focus), summary, faults,
                      story.partition.found ? partition_old_leader_text(explain, &story.partition)
                                            : "");
 }
@@ -354,8 +365,9 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
         head.ran = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
     struct explain explain = *source->explain;
     explain.below_head = true;
-    /* A focus with its own sentence leaves the rest of the text to the run's outages. */
-    explain.pictured = source->focus.sentence ? &(struct subject){0} : &source->focus.subject;
+    /* After a routine wait, the text goes on with the run's outages. */
+    explain.pictured =
+        source->focus.is_routine_wait ? &(struct subject){0} : &source->focus.subject;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
              KEYS_OF(head_to_json(&head)));
