@@ -502,7 +502,8 @@ static const char *churn_caption(const struct results *results)
     const char *scope = results->runs == 1 ? "in the run"
                                            : str("mean of %s runs; worst %s",
                                                  str_count(results->runs), str_count(count.most));
-    const char *of_raft = IF(results->partitions.changes.total && results->raft.changes.total,
+    const char *of_raft = IF(results->partitions.changes.total &&
+                                 results->raft.changes.total > results->partitions.changes.total,
                              "; %s%s", leader_prefix(results, &results->raft),
                              mean_per_run(results, results->raft.changes.total, "change"));
     return results->topics

@@ -11,8 +11,9 @@ page() # the claim, then the command
 import html, re, sys
 page = re.sub(r"(?s)<(style|script).*?</\1>", "", open(sys.argv[1]).read())
 def text(markup): return " ".join(html.unescape(re.sub(r"(?s)<svg.*?</svg>|<[^>]*>", " ", markup)).split())
+after_cards = re.split(r"</section>\s*</div>", page, maxsplit=1)[-1]
 print("first card:", *map(text, re.findall(r'(?s)<section class="tile.*?</section>', page)[:1]))
-print("first sentence:", *map(text, re.findall(r'(?s)</section>\s*</div>\s*<p>(.*?)</p>', page)[:1]))
+print("first sentence:", *map(text, re.findall(r'(?s)<(?:p|figcaption)>(.*?)</(?:p|figcaption)>', after_cards)[:1]))
 print("first chart:", *map(text, re.findall(r'(?s)<figure.*?aria-label="([^"]*)"', page)[:1]))
 print(text(page))
 END

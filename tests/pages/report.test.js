@@ -84,7 +84,8 @@ for (const name of Object.keys(scenarios)) {
   test(`the first screen of ${name} has the verdict, the results and the chart behind the verdict`, async () => {
     const page = await open(report(name)), curve = page.locator('svg:visible').first();
     const titles = await page.locator('.tile h2').allTextContents();
-    assert.match(titles.join(), new RegExp(`^((Objective|Harm),)?(Convergence,Term churn,Failover|Term churn,Failover and convergence)${
+    const afterSubject = '(Objective|Harm),(Convergence,Term churn,Failover|Term churn,Failover and convergence)';
+    assert.match(titles.join(), new RegExp(`^(${afterSubject}|(Failover,Convergence|Failover and convergence),Term churn)${
       waitTiles[name].map(title => `,${title}`).join('')}$`));
     for (const part of [page.locator('.verdict'), page.locator('.tiles'), curve]) {
       const {y, height} = await part.boundingBox();

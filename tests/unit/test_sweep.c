@@ -336,7 +336,7 @@ TEST(a_report_opens_with_the_objective_check_failure_or_harm_behind_its_verdict)
         const char *grounds;
     } rows[] = {
         {NULL, {&good}, ""},
-        {OBJECTIVE("failover_ms"), {TOOK(900)}, ""},
+        {OBJECTIVE("failover_ms"), {TOOK(900)}, "objective"},
         {OBJECTIVE("failover_ms"), {TOOK(900), &churned}, "term-churn"},
         {OBJECTIVE("failover_ms"), {TOOK(3000), &churned}, "objective"},
         {CHECK(TOTAL ".max", "<= 2s"), {TOOK(3000), &churned}, "check"},

@@ -27,6 +27,36 @@ static enum drawn draw_one(const struct study *study, const char *folder, struct
     return drawn;
 }
 
+/* The verdict states its own subject. Returns a sentence on the one that the page chose instead. */
+static const char *describe_subject(const struct study *study)
+{
+    const struct results *results = &study->sweep.results;
+    if (study->subject.kind != SUBJECT_METRIC)
+        return "";
+    return SENTENCES(
+        describe_longest_failover(study),
+        IF(strcmp(study->subject.measure, RESULTS_WAIT) == 0, "The longest wait of a %s was %s.",
+           results->producers ? "producer" : "client", result_time_text(results->waits.longest)));
+}
+
+/* Begins the first text below the cards with the subject. A paragraph of its own would push the
+ * chart off the first screen. */
+static void introduce_subject(struct report_page *page)
+{
+    const char **first = NULL;
+    for (size_t i = 0; i < page->picture_count; i++) {
+        struct picture *one = &page->pictures[i];
+        if (one->place == PLACE_LEAD && one->about.sentence && *one->about.sentence) {
+            first = &one->about.sentence;
+            break;
+        }
+        if (one->place == PLACE_LEAD && !one->about.sentence && !first)
+            first = &one->about.caption;
+    }
+    if (first)
+        *first = SENTENCES(describe_subject(page->study), *first);
+}
+
 enum drawn pictures_draw(struct report_page *page, struct error *error)
 {
     enum drawn all = DRAWN;
@@ -48,6 +78,7 @@ enum drawn pictures_draw(struct report_page *page, struct error *error)
         answered[chart->answers] |= !passed || !one.about.sentence;
         answered[ANSWERS_HOW] |= passed && answered[ANSWERS_WHEN];
     }
+    introduce_subject(page);
     page->drawn = all <= DRAWN_NO_PNG;
     return all;
 }
@@ -71,38 +102,18 @@ const char *sentences_for_charts(const struct report_page *report_page, enum cha
     return strs_join(sentences, " ");
 }
 
-static void add_figures_in_grid(const struct report_page *report_page, enum chart_place place,
-                                struct doc *doc)
+void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
 {
+    DOC_SAY(doc, sentences_for_charts(report_page, place));
     doc_print(doc, "<div class=\"figures\">\n");
     add_figures(report_page, place, doc);
     doc_print(doc, "</div>\n");
 }
 
-void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
-{
-    DOC_SAY(doc, sentences_for_charts(report_page, place));
-    add_figures_in_grid(report_page, place, doc);
-}
-
-/* The verdict states its own subject. Returns a sentence on the one that the page chose instead. */
-static const char *describe_subject(const struct study *study)
-{
-    const struct results *results = &study->sweep.results;
-    if (study->subject.kind != SUBJECT_METRIC)
-        return "";
-    return SENTENCES(
-        describe_longest_failover(study),
-        IF(strcmp(study->subject.measure, RESULTS_WAIT) == 0, "The longest wait of a %s was %s.",
-           results->producers ? "producer" : "client", result_time_text(results->waits.longest)));
-}
-
 void part_lead(const struct report_page *report_page, struct doc *doc)
 {
-    DOC_SAY(doc, SENTENCES(describe_subject(report_page->study),
-                           sentences_for_charts(report_page, PLACE_LEAD)));
     if (report_page->drawn)
-        add_figures_in_grid(report_page, PLACE_LEAD, doc);
+        add_pictures(report_page, PLACE_LEAD, doc);
     else
         doc_print(doc,
                   "<p class=\"missed\">The charts are missing: gnuplot is not installed. Install "

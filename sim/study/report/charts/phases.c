@@ -101,7 +101,7 @@ static struct chart_words fill(const struct study *study, struct diagram *diagra
 {
     const struct group *group = study->groups, *end = group + study->group_count;
     struct bar bars[BARS_MAX];
-    while (group < end && (group->partitions || group->total->count < 2 * FEWEST))
+    while (group < end && (group->partitions || group->total->count < (uint64_t)2 * FEWEST))
         group++;
     if (group == end)
         return (struct chart_words){0};
