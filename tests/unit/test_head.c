@@ -26,7 +26,7 @@ TEST(a_verdict_ends_with_the_last_clause_that_fits_three_lines)
         {LINE " (" LINE "; " LINE ")", "**FAIL** " LINE " (" LINE "; " LINE ")\n"}};
     for (size_t i = 0; i < countof(rows); i++)
         ck_assert_str_eq(
-            printed((struct head){.judgement = {JUDGED_FAIL, rows[i][0]}}, DOC_MARKDOWN),
+            printed((struct head){.judgement = {JUDGED_FAIL, .reason = rows[i][0]}}, DOC_MARKDOWN),
             rows[i][1]);
 }
 
