@@ -286,16 +286,21 @@ static struct focus focus_on_part(const struct run *run, struct subject subject)
     return focus;
 }
 
-/* Skips the actions that only shaped the cold start. Returns NULL if there is no other fault. */
-static const struct deed *first_fault(const struct run *run)
+/* Returns the first fault that overlaps the part, or else the first of all, or NULL. Skips the
+ * actions that only shaped the cold start. */
+static const struct deed *fault_to_show(const struct run *run, struct run_part part)
 {
+    const struct deed *first = NULL;
     for (size_t i = 0; i < run->cluster->deed_count; i++) {
         const struct deed *one = &run->cluster->deeds[i];
-        if (!action_does(one->action, EFFECT(HEALS) | EFFECT(PROPOSES)) &&
-            deed_bar_end_ns(one) >= cold_start(run).time.to_ns)
+        if (action_does(one->action, EFFECT(HEALS) | EFFECT(PROPOSES)) ||
+            deed_bar_end_ns(one) < cold_start(run).time.to_ns)
+            continue;
+        if (interval_overlap_ns(part.time, one->began_ns, deed_bar_end_ns(one)))
             return one;
+        first = first ? first : one;
     }
-    return NULL;
+    return first;
 }
 
 /* Many metrics measure the cold start if there is no failover, but few objectives are about it. */
@@ -320,7 +325,7 @@ static struct focus focus_on_pass(const struct run *run)
     if (objectives_find(&answers, OBJECTIVE_MET))
         subject = subject_of_objective(run, deciding_objective(&answers));
     const struct run_part outage = main_outage(run);
-    const struct deed *fault = outage.kind ? NULL : first_fault(run);
+    const struct deed *fault = outage.kind ? NULL : fault_to_show(run, subject.part);
     if (has_part_to_show(run, &subject)) {
         struct focus focus = focus_on_part(run, subject);
         focus.is_routine_wait = is_routine_wait(run, subject.part);

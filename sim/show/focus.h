@@ -18,7 +18,7 @@ struct focus {
     bool passed;        /* the verdict is PASS, so the period is no trouble */
     /* These are set only for a PASS. */
     bool is_routine_wait;     /* the period is a short wait outside any failover */
-    const struct deed *fault; /* the first fault of a run without any outage, or NULL */
+    const struct deed *fault; /* the fault to show in a run without any outage, or NULL */
 };
 
 struct focus run_focus(const struct run *run);

@@ -43,6 +43,8 @@ static struct focus_limit limit_of_failover(const struct run *run, const struct 
         bool of_partition = one.subject == OUTAGE_OF_PARTITION;
         const struct interval down = outage_downtime(&view, &one);
         uint64_t limit_ns = ordinary_failover_max_ns(&view, of_partition);
+        if (!interval_length_ns(down)) /* the old leader worked until the new one took over */
+            continue;
         if (one.to_ns == focus->to_ns && one.from_ns <= focus->from_ns &&
             focus->from_ns <= down.from_ns &&
             focus->subject.part.kind == (of_partition ? PART_PARTITION : PART_LEADER))

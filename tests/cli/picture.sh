@@ -141,6 +141,12 @@ holds "a limit on a total is not drawn on one of its outages" pass_shows "'outag
 holds "a pass without a failover is about its fault, and not the cold start" pass_shows "
     facts['subject'] == {'at': 5e6, 'end': 8e6} and 'caused no failover' in facts['gist'].split('. ')[0]" \
     --set "$follower" --set 'objectives={"convergence_ms": "<= 9s"}'
+holds "a short wait is told with the fault that it happened under" pass_shows "'\"delay' in facts['gist'].split('. ')[1]" \
+    --set 'objectives={"client.wait_ms": "<= 9s"}' --set 'timeline=[{"at": "3s", "do": "crash", "node": "follower", "for": "1s"},
+        {"at": "6s", "do": "delay", "to": "leader", "add": "100ms", "for": "2s"}]'
+holds "no limit begins where a partition's handover ends" pass_shows "facts['subject']['at'] > 9e6 and 'limit' not in facts" \
+    --set 'cluster={"nodes": 4, "controllers": 1, "raft": {"preset": "kraft"}}' --set 'clients=[]' \
+    --set 'topics=[{"name": "t", "partitions": 3, "replication_factor": 3}]' --set 'timeline=[{"at": "10s", "do": "stop", "node": "n1"}]'
 holds "a pass in which nothing happened is about the cold start" pass_shows "facts['subject']['at'] == 0"
 holds "a missed limit is drawn inside the wait that missed it" check_marks '"client.wait_ms": "<= 200ms"' \
     "facts['limit']['end'] == facts['subject']['at'] + 2e5 < facts['subject']['end']" --set "$faults"

@@ -37,6 +37,17 @@ tells "the wait comes first" "first card: Client wait" "first chart: Client wait
 page "it passes without a fault" report "$folder/follower.json" --runs 4 --set 'timeline=[]'
 tells "only then does the cold start come first" "first card: Convergence" "first chart: First election" "at the start, n ="
 
+page "it passes with a fault that outlasts the cold start" report "$folder/follower.json" --runs 4 \
+    --set 'timeline=[{"at": "0s", "do": "isolate", "node": "n1", "for": "8s"}]'
+tells "the wait comes first again" "first card: Client wait"
+
+page "a cluster never elects a leader" report "$folder/follower.json" --runs 2 --set 'expected_harms=["no-leader"]' \
+    --set 'clients=[]' --set 'timeline=[{"at": "0s", "do": "crash", "node": ["n1", "n2"]}]'
+holds "its page does not say that no leader was lost" lacks "No run lost a leader"
+
+page "the only controller crashes" report "$folder/controller.json" --runs 2 --set cluster.controllers=1
+holds "its page does not sound as if the controller stayed" lacks "only once"
+
 page "a controller's crash passes" report "$folder/controller.json" --runs 4
 tells "the failover comes first" "first card: Failover" "first chart: Failover time" "first sentence: The longest failover of the controller"
 tells "  and the churn is the controller's" "Term churn 1 leader change controller:"

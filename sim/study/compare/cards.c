@@ -22,8 +22,11 @@ static bool has_action_after_cold_start(const struct results *results,
         return false;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (!item->at_given ||
-            value_ms(distribution_median(&item->at)).number > results->cold_starts.p50.ms)
+        if (!item->at_given)
+            return true;
+        uint64_t end_ns = distribution_median(&item->at) +
+                          (item->for_given ? distribution_median(&item->length) : 0);
+        if (value_ms(end_ns).number > results->cold_starts.p50.ms)
             return true;
     }
     return false;

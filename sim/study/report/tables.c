@@ -34,7 +34,8 @@ const char *describe_longest_failover(const struct study *study)
 {
     const struct results *results = &study->sweep.results;
     if (!results_main_failover(results))
-        return "No run lost a leader.";
+        return IF(!results->raft.unconverged && !results->partitions.unconverged,
+                  "No run lost a leader.");
     const char *whose = "";
     if (results->topics && !results->partitions.cause_count)
         whose = str(" of the %s", chart_raft_leader_name(study));

@@ -62,7 +62,8 @@ static const char *describe_flat_terms(const struct study *study, double last_te
 {
     const struct results *results = &study->sweep.results;
     if (is_about_cold_start(&study->subject, results, &study->own.scenario) ||
-        results->raft.elections.most != 1 || last_term_ms > results->cold_starts.longest.ms)
+        results->raft.unconverged || results->raft.elections.most != 1 ||
+        last_term_ms > results->cold_starts.longest.ms)
         return NULL;
     return str("Every run elected its %s only once.",
                results->topics ? chart_raft_leader_name(study) : "leader");
