@@ -53,6 +53,10 @@ tells "the failover comes first" "first card: Failover" "first chart: Failover t
 tells "  and the churn is the controller's" "Term churn 1 leader change controller:"
 holds "  and a sentence replaces the chart of brokers" eval 'says "No partition changed its leader in any run" && ! shows brokers && shows terms'
 
+page "a partition's follower crashes, and there are no clients" report "$folder/controller.json" --runs 2 \
+    --set 'clients=[]' --set 'timeline=[{"at": "10s", "do": "crash", "node": "partition-follower:pay/0"}]'
+tells "the stall comes first" "first sentence: No run lost a leader. At worst, a partition was unavailable for writes for"
+
 page "a study meets an objective in every row" report "$folder/follower.json" --runs 2 --objective 'client.wait_ms<=3s' --matrix network.latency=1ms,20ms
 tells "it opens with the row that is closest to the limit" "With network latency = 20ms, client.wait_ms was" "first chart: client.wait_ms <= 3s"
 

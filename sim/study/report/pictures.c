@@ -33,8 +33,13 @@ static const char *describe_subject(const struct study *study)
     const struct results *results = &study->sweep.results;
     if (study->subject.kind != SUBJECT_METRIC)
         return "";
+    const struct worst *worst = study->sweep.worst_count ? study->sweep.worst : NULL;
+    bool has_only_stall =
+        worst && worst->of_partition && !results_main_failover(results) && !results->waits.count;
     return SENTENCES(
         describe_longest_failover(study),
+        IF(has_only_stall, "At worst, a partition was unavailable for writes for %s%s.",
+           IF(worst->open, "at least "), str_span_ms(worst->ms)),
         IF(strcmp(study->subject.measure, RESULTS_WAIT) == 0, "The longest wait of a %s was %s.",
            results->producers ? "producer" : "client", result_time_text(results->waits.longest)));
 }
