@@ -25,7 +25,9 @@ holds "  and whose first card is the objective" test "$(grep -oE '>(Objective|Ha
 holds "  and in Markdown" grep -q '^\*\*SAME\*\* both sides miss an objective' "$folder/summary.md"
 holds "a gain that still misses the objective is amber" coloured $amber 'BETTER.*both sides miss' \
     "$folder/raft.json" --both network.latency=80ms --set network.latency=1ms --runs 100 "${missed[@]}"
-holds "so is a miss with topics" coloured $amber 'SAME.*both sides miss' \
+holds "a miss of B alone is not blamed on both sides" coloured $amber 'SAME.*B misses an objective' \
+    "$folder/raft.json" "${same[@]}" --set 'objectives={"client.wait_ms": "<= 100ms"}'
+holds "a shared miss with topics is amber" coloured $amber 'SAME.*both sides miss' \
     "$folder/kafka.json" --set cluster.nodes=4 --runs 20 "${missed[@]}"
 holds "so is a harm of both sides" coloured $amber SAME "$folder/raft.json" "${same[@]}" \
     --both 'timeline=[{"at": "4s", "do": "crash", "node": ["n1", "n2"], "for": "40s"}]' --both duration=60s

@@ -33,6 +33,12 @@ holds "  and the timeline replaces a flat chart of terms" eval 'shows timeline &
 
 page "it passes without an objective" report "$folder/follower.json" --runs 4
 tells "the wait comes first" "first card: Client wait" "first chart: Client wait" "first sentence: No run lost a leader. The longest wait of a client"
+wait_of() { "$program" run "$folder/follower.json" --seed "$1" --format json | jq -r '"\(.metrics["client.wait_ms"]) \(.seed)"'; }
+longest=$(for seed in 1 2 3 4; do wait_of $seed; done | sort -gr | head -n 1)
+holds "  and the timeline has the run with that wait" grep -q "The longest wait, seed ${longest#* }:" "$folder/page/index.html"
+
+"$program" sweep "$folder/follower.json" --runs 4 --objective 'client.wait_ms<=3s' >"$folder/out"
+holds "a sweep that meets its objective offers no run to explain" lacks " explain "
 
 page "it passes without a fault" report "$folder/follower.json" --runs 4 --set 'timeline=[]'
 tells "only then does the cold start come first" "first card: Convergence" "first chart: First election" "at the start, n ="

@@ -10,3 +10,6 @@ holds "  a fraction gets a fraction of three digits" says_like 'leaderless_share
 expect "a sweep misses an objective on a share" 1 "$program" sweep "$folder/outage.json" --runs 5 \
     --set 'expect={}' --objective 'availability>=99%'
 holds "  with three digits too" says_like 'the worst had [0-9]{2}(\.[0-9])? %'
+rounded=$("$program" run "$folder/outage.json" --format json | jq '.metrics.availability * 1000 | round / 1000')
+expect "a share misses a limit that it rounds to" 1 "$program" run "$folder/outage.json" --set "expect={\"availability\": \"== $rounded\"}"
+holds "  and gets more digits" says_like "availability == $rounded 0\.[0-9]{4}"
