@@ -132,10 +132,10 @@ holds "a pass with two failovers is about the longer one, although a client wait
 holds "the default limit begins with that failover" page_satisfies "
     facts['limit']['at'] == 22e6 and 'by default' in facts['limit']['words']"
 holds "the plot has that limit too" grep -q 'by default, until' "$folder"/pictures/*.gp
-holds "  and marks a pass in green" grep -q "tc rgb '#00694e'" "$folder"/pictures/*.gp
+holds "  and marks a pass in green" grep -q "label .22.000 s to .*'#00694e'" "$folder"/pictures/*.gp
 holds "the default limit is not drawn if an objective replaces it" pass_shows "'default' not in facts.get('limit', {}).get('words', '')" \
-    --set "$faults" --set 'objectives={"failover_ms.p99": "<= 9s"}'
-holds "a lower bound is not drawn as a limit" check_marks '"client.wait_ms": ">= 9s"' "'limit' not in facts" --set "$faults"
+    --set "$faults" --set 'objectives={"outage.total_ms": "<= 9s"}'
+holds "a lower bound is not drawn as a limit" check_marks '"failover_ms": ">= 9s"' "'limit' not in facts" --set "$faults"
 holds "a pass is about the objective that it quotes, and draws its limit" pass_shows "
     facts['limit']['at'] == facts['subject']['at'] == facts['limit']['end'] - 9e6 and
     facts['gist'].startswith('Client 1') and 'waited' in facts['focus']['words']" \
