@@ -52,6 +52,13 @@ read_page same
 tells "so its results are a sentence" "The same in every row: " "gives the same result for leader_changes <= 0"
 holds "a share has an axis in percent" grep -qF 'in the worst run (%)' "$folder"/same/*-objective-1.gp
 
+expect "every row of a study misses a failover limit by the same time" 1 "$program" report "$folder/crash.json" --runs 4 \
+    --matrix 'clients[0].timeout=200ms,5s' --set network.latency=1ms --set 'timeline[0].power=true' \
+    --objective 'failover_ms<=500ms' --out "$folder/flat"
+read_page flat
+holds "the page still opens with the failovers" first_chart_is "failover distribution"
+holds "  and their limit" grep -q 'limit 500 ms' "$folder"/flat/*-curves.gp
+
 expect "a leader that pauses briefly is reported" 1 "$program" report "$folder/crash.json" --runs 20 --out "$folder/resumed" \
     --objective 'client.wait_ms<=100ms' --set 'timeline=[{"at": "10s", "do": "pause", "node": "leader", "for": "700ms"}]'
 read_page resumed

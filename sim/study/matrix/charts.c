@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/observe/run/expectation.h"
 #include "sim/show/gnuplot/web.h"
 #include "sim/study/compare/cards.h"
 #include "sim/study/compare/subject_chart.h"
@@ -463,6 +464,29 @@ static void draw_metric_charts(struct canvas *canvas, const struct metric_series
 
 /* ---- whole distributions ---- */
 
+/* Returns the objective that limits every value on the curves, or NULL. */
+static const struct objective_answer *objective_of_curves(const struct matrix *matrix)
+{
+    const struct objective_answers *answers =
+        &matrix_row_variant(matrix, matrix_deciding_row(matrix))->objectives;
+    for (uint32_t i = 0; !matrix->of_cold_starts && i < answers->count; i++) {
+        const struct objective_answer *answer = &answers->items[i];
+        if (strcmp(answer->objective->text, "failover_ms") == 0 && !answer->objective->window &&
+            is_upper_bound(answer->limit))
+            return answer;
+    }
+    return NULL;
+}
+
+static bool curves_show_subject(const struct matrix *matrix, const struct subject *subject)
+{
+    const struct objective_answer *answer = objective_of_curves(matrix);
+    if (!answer)
+        return false;
+    const struct subject limited = subject_of_objective(NULL, answer);
+    return subjects_are_same(&limited, subject);
+}
+
 /* Draws a percentile curve for each parameter combination. If there are more combinations than
  * colours, it draws an evenly spaced selection. */
 static void draw_distributions(struct canvas *canvas)
@@ -491,8 +515,14 @@ static void draw_distributions(struct canvas *canvas)
         }
     }
     strs_add(&canvas->notes, IF(shown < rows, "%u of %u rows", shown, rows));
+    const struct objective_answer *objective = diagram->count ? objective_of_curves(matrix) : NULL;
+    if (objective)
+        extend_to_include(&extent, objective->limit->number);
     diagram->x = value_axis(what, true, extent);
     diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 100};
+    if (objective)
+        diagram_mark(diagram, (double[]){objective->limit->number, diagram->y.to}, BLACK,
+                     str("limit %s", str_span_ms(objective->limit->number)));
     draw_chart_into_page(
         canvas, "curves",
         SENTENCES("Each curve is one row of the table.",
@@ -674,6 +704,9 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     doc_print(page, "<div class=\"figures\">\n");
     if (of_objective && !draw_comparison_objectives(matrix->report, objectives, page, error))
         return DRAWN_FAILED;
+    bool curves_first = curves_show_subject(matrix, &subject);
+    if (curves_first)
+        draw_distributions(&canvas);
     if (is_counted_in_runs(&subject) && matrix->table.count > 1)
         draw_runs_with_subject(&canvas, &subject);
     if (first)
@@ -687,7 +720,8 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
         if (metric != matrix->main_metric && metric != first && (metric->in_table || metric->named))
             draw_metric_charts(&canvas, metric);
     }
-    draw_distributions(&canvas);
+    if (!curves_first)
+        draw_distributions(&canvas);
     bool drawn =
         canvas.drawn != DRAWN_FAILED &&
         (of_objective || draw_comparison_objectives(matrix->report, objectives, page, error));
