@@ -6,6 +6,7 @@
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/run/account.h"
+#include "sim/observe/run/expectation.h"
 #include "sim/observe/timeline/strip.h"
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
@@ -318,31 +319,58 @@ static bool is_routine_wait(const struct run *run, struct run_part part)
            !longest_outage_part(run->measures, OUTAGES_OF_LEADERS, NULL, part.time).kind;
 }
 
+static bool is_under_fault(const struct run *run, struct run_part part)
+{
+    const struct deed *fault = fault_to_show(run, part);
+    return fault && interval_overlap_ns(part.time, fault->began_ns, deed_bar_end_ns(fault));
+}
+
+static struct focus focus_on_fault(const struct run *run, const struct deed *fault)
+{
+    return (struct focus){.words = "no failover",
+                          .from_ns = fault->began_ns,
+                          .to_ns = min_u64(deed_bar_end_ns(fault), run->simulated_ns)};
+}
+
 static struct focus focus_on_pass(const struct run *run)
 {
     const struct objective_answers answers = run_objectives(run);
     struct subject subject = {0};
     if (objectives_find(&answers, OBJECTIVE_MET))
         subject = subject_of_objective(run, deciding_objective(&answers));
+    bool has_part = has_part_to_show(run, &subject);
+    if (has_part && !is_routine_wait(run, subject.part))
+        return focus_on_part(run, subject);
     const struct run_part outage = main_outage(run);
     const struct deed *fault = outage.kind ? NULL : fault_to_show(run, subject.part);
-    if (has_part_to_show(run, &subject)) {
-        struct focus focus = focus_on_part(run, subject);
-        focus.is_routine_wait = is_routine_wait(run, subject.part);
-        focus.fault = focus.is_routine_wait ? fault : NULL;
-        return focus;
-    }
-    if (outage.kind)
-        return focus_on_part(run, (struct subject){.part = outage});
-    if (!fault)
-        return unmarked_focus((struct subject){.part = cold_start(run)});
-    return (struct focus){.words = "no failover",
-                          .from_ns = fault->began_ns,
-                          .to_ns = min_u64(deed_bar_end_ns(fault), run->simulated_ns),
-                          .fault = fault};
+    struct focus focus;
+    if (has_part && (is_under_fault(run, subject.part) || (!outage.kind && !fault)))
+        focus = focus_on_part(run, subject);
+    else if (outage.kind)
+        focus = focus_on_part(run, (struct subject){.part = outage});
+    else if (fault)
+        focus = focus_on_fault(run, fault);
+    else
+        focus = unmarked_focus((struct subject){.part = cold_start(run)});
+    focus.routine_wait = has_part ? subject : (struct subject){0};
+    focus.fault = fault;
+    return focus;
 }
 
 /* ---- any other run ---- */
+
+/* Returns "4.4 ms over the limit" if the period's rounded length reads as the limit it missed. */
+static const char *narrow_miss_text(const struct focus *focus)
+{
+    const struct bound *limit = focus->subject.limit;
+    const struct value value = focus->subject.value;
+    if (!limit || !limit->time || !value.known || value.number <= limit->number)
+        return "";
+    const char *rounded = str_span_ms(limit->number);
+    return IF(is_upper_bound(limit) && strcmp(str_span_ms(value.number), rounded) == 0 &&
+                  strcmp(str_span(focus->to_ns - focus->from_ns), rounded) == 0,
+              "%s over the limit", str_span_ms(value.number - limit->number));
+}
 
 static struct focus focus_on_trouble(const struct run *run, struct subject subject)
 {
@@ -353,6 +381,7 @@ static struct focus focus_on_trouble(const struct run *run, struct subject subje
     if (focus.words) {
         focus.subject = subject;
         focus.subject.part = part_in_focus(run, &focus);
+        focus.words = JOIN(", ", focus.words, narrow_miss_text(&focus));
         return focus;
     }
     if (!subject.part.kind && run->account.harms)

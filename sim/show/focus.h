@@ -17,7 +17,9 @@ struct focus {
     bool of_loss;       /* from_ns is when the oldest lost record was sent; the harm is at to_ns */
     bool passed;        /* the verdict is PASS, so the period is no trouble */
     /* These are set only for a PASS. */
-    bool is_routine_wait;     /* the period is a short wait outside any failover */
+    /* The quoted objective, if it measured a short wait outside any failover. If no fault was
+     * active during that wait, the period is the run's outage or fault instead. */
+    struct subject routine_wait;
     const struct deed *fault; /* the fault to show in a run without any outage, or NULL */
 };
 

@@ -67,6 +67,9 @@ static bool is_judged_as_failover(const struct run *run, const struct focus *foc
 
 struct focus_limit limit_of_focus(const struct run *run, const struct focus *focus)
 {
+    /* The limit of a routine wait would span later outages, and seem to judge those. */
+    if (focus->routine_wait.check && focus->subject.check)
+        return (struct focus_limit){0};
     const struct objective_answers answers = run_objectives(run);
     struct focus_limit limit = limit_of_check(&focus->subject, focus);
     for (uint32_t i = 0; !limit.words && i < answers.count; i++) {

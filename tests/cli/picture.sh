@@ -154,3 +154,17 @@ holds "no limit begins where a partition's handover ends" pass_shows "facts['sub
 holds "a pass in which nothing happened is about the cold start" pass_shows "facts['subject']['at'] == 0"
 holds "a missed limit is drawn inside the wait that missed it" check_marks '"client.wait_ms": "<= 200ms"' \
     "facts['limit']['end'] == facts['subject']['at'] + 2e5 < facts['subject']['end']" --set "$faults"
+holds "a wait that rounds to its limit says by how much it missed" check_marks '"client.wait_ms": "<= 5s"' \
+    "re.search(r'waited 5 s, [\d.]+ ms over the limit$', facts['focus']['words'])" \
+    --set 'clients[0].timeout=5s' --set network.latency=500us --set disk.fsync=500us \
+    --set 'timeline=[{"at": "5050ms", "do": "crash", "node": "leader", "power": true}]'
+holds "an optional fault that never fired is named" pass_shows "
+    {'what': 'also', 'text': 'the pause in timeline[1] never fired'} in facts['head']" \
+    --set 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}, {"at": "5100ms", "do": "pause", "node": "leader", "for": "1s", "optional": true}]'
+holds "a pass that quotes a wait which no fault touched shows the failover, without the wait's limit" pass_shows "
+    facts['gist'].startswith('The wait that client.wait_ms measured') and facts['subject']['at'] == 14e6 and
+    'client.wait_ms' not in facts.get('limit', {}).get('words', '')" \
+    --set duration=20s --set 'cluster={"nodes": 4, "controllers": 3, "raft": {"preset": "kraft"}}' \
+    --set 'topics=[{"name": "t", "partitions": 1, "replication_factor": 1}]' --set 'objectives={"client.wait_ms": "<= 15s"}' \
+    --set 'clients=[{"produce": {"topic": "t", "every": "500ms", "from": "8s"}}]' \
+    --set 'timeline=[{"at": "14s", "do": "crash", "node": "leader"}]'

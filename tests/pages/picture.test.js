@@ -72,7 +72,7 @@ test('a Kafka run opens on the stall of its producers, with the partitions in vi
   const page = await open(plot(file, '--set', 'duration=60s', '--set', 'timeline=[{"at": "12s", "do": "crash", "node": "zone:a", "power": true}]'));
   const words = await drawnTexts(page), {y} = await page.locator('#picture').boundingBox();
   assert.match(await text(page, '#which'), /^producers' stall 1 of/);
-  assert.ok(words.some(item => /^producers wait (up to )?30(\.\d)? s/.test(item.words)));
+  assert.ok(words.some(item => /^writes stalled (on .* )?for (up to )?30(\.\d)? s/.test(item.words)));
   const rows = words.filter(item => item.x === 2 && /\/\d+$/.test(item.words));
   assert.ok(rows.length >= 3 && rows.every(row => y + row.y < 700));
 });

@@ -13,6 +13,7 @@
 #include "sim/explain/timeline.h"
 #include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/observe/metrics/items.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/focus_limit.h"
 #include "sim/show/json/tree.h"
@@ -330,12 +331,13 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
 /* Describes a subject that is no outage. The words for outages would make it sound like one. */
 static const char *no_outage_text(const struct explain *explain, const struct focus *focus)
 {
-    const struct interval wait = focus->subject.part.time;
-    return SENTENCES(
-        IF(focus->is_routine_wait, "The wait that %s measured began at %s and took %s.",
-           focus->subject.check->text, str_at(wait.from_ns), str_span(interval_length_ns(wait))),
-        IF(focus->fault, "The action \"%s\" at %s caused no failover.",
-           deed_text(&explain->page, focus->fault), str_at(focus->fault->began_ns)));
+    const struct interval wait = focus->routine_wait.part.time;
+    return SENTENCES(IF(focus->routine_wait.check,
+                        "The wait that %s measured began at %s and took %s.",
+                        focus->routine_wait.check->text, str_at(wait.from_ns),
+                        str_span(interval_length_ns(wait))),
+                     IF(focus->fault, "The action \"%s\" at %s caused no failover.",
+                        deed_text(&explain->page, focus->fault), str_at(focus->fault->began_ns)));
 }
 
 /* A story about a partition or a client is told as briefly as `explain` does by default, without
@@ -355,6 +357,26 @@ static const char *gist_text(const struct explain *explain, const struct focus *
                                            : "");
 }
 
+/* The head lists the faults as they were planned. This names those that never began, except for
+ * the ones that the harm fault-not-fired reports. */
+static const char *unfired_actions_text(const struct run *run)
+{
+    enum { NAMED_MAX = 3 };
+    const struct action_outcomes *outcomes = measures_state(run->measures, &family_items);
+    bool has_harm = harms_have(run->account.harms, HARM_fault_not_fired);
+    struct strs unfired = {0};
+    for (uint32_t i = 0; i < run->scenario->item_count; i++) {
+        const struct item *item = &run->scenario->items[i];
+        if (!outcomes->items[i].first && !action_does(item->action, EFFECT(HEALS)) &&
+            (item->optional || !has_harm))
+            strs_add(&unfired, str("the %s in %s", item->action->name, item->place.path));
+    }
+    if (unfired.count > NAMED_MAX)
+        return str("%s and %s never fired", unfired.items[0],
+                   str_counted(unfired.count - 1, "more action"));
+    return IF(unfired.count, "%s never fired", strs_and(unfired));
+}
+
 /* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay
  * command, end time and event counts. */
 static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
@@ -363,11 +385,13 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     struct head head = run_head(source->report);
     if (head.judgement.word != JUDGED_PASS && !source->report->live)
         head.ran = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
+    findings_add_caveat(&head.findings, unfired_actions_text(run));
     struct explain explain = *source->explain;
     explain.below_head = true;
     /* After a routine wait, the text goes on with the run's outages. */
+    const struct focus *focus = &source->focus;
     explain.pictured =
-        source->focus.is_routine_wait ? &(struct subject){0} : &source->focus.subject;
+        focus->routine_wait.check && focus->subject.check ? &(struct subject){0} : &focus->subject;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
              KEYS_OF(head_to_json(&head)));
@@ -377,8 +401,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
              KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
-             KEY("gist", gist_text(&explain, &source->focus)),
-             KEY("replay", report_replay(source->report)),
+             KEY("gist", gist_text(&explain, focus)), KEY("replay", report_replay(source->report)),
              KEY("end", microseconds_json(run->simulated_ns)),
              KEY("count", source->recording->count), KEY("seen", source->recording->seen));
 }

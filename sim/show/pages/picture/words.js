@@ -138,7 +138,8 @@ function outageLabels(run, {at, end, cause, partitions, stall, state}) {
   if (origin !== null && end === null) return {causes: [`${cause}; no leader is logged after it`], lengths: ['no leader is logged']};
   const long = (partitions > 1 ? 'up to ' : '') + formatDuration((end ?? run.facts.end) - at);
   const many = partitions > 1 ? `${partitions} partitions` : 'a partition';
-  if (stall) return {causes: [`producers wait ${long}: ${cause}`], lengths: [`producers wait ${long}`, long]};
+  /* A stall ends with the partition's first acknowledgement, so a single producer may wait longer. */
+  if (stall) return {causes: [`${cause} for ${long}`], lengths: [`writes stalled for ${long}`, long]};
   if (state) return {causes: [`${cause} (${long})`], lengths: [`${state} for ${long}`, long]};
   const what = partitions ? `${many} without a working leader for ${long}` : `${long} without a working leader`;
   const causes = cause ? [`${what}: ${cause}`, `${cause} (${long})`] : [];
