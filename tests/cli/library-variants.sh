@@ -65,3 +65,5 @@ resumes_quietly="$resumes"'; s/^    propose\(node, \(struct entry\)\{.kind = RAF
 run_variant "a resumed leader is not expected to commit the entries that it lost" 0 "$resumes_quietly" "$loses_entries" \
     --set 'clients=[{"propose": {"every": "20ms", "until": "540ms"}}, {"read": {"every": "100ms"}}]' \
     --set 'expect={"availability": ">= 80%"}'
+run_variant "a resumed leader takes Vault's lock, and serves clients" 0 "$resumes_quietly" "$loses_entries" \
+    --set cluster.raft.lock_retry=100ms --set 'expect={"campaigns": "== 1", "availability": ">= 80%"}'

@@ -170,7 +170,7 @@ void host_started(struct world *world, struct node *node)
     if (has_takeover(&node->state.host))
         takeover_start(world, node);
     if (node->state.host.lock_retry_ns && !world->processes)
-        lock_start(world, node);
+        lock_start(world);
     if (!node->state.host.skip_first_ticks)
         return;
     if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)

@@ -87,9 +87,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     advance(world, node);
 }
 
-void lock_start(struct world *world, struct node *node)
+void lock_start(struct world *world)
 {
-    must(node->lock.phase == LOCK_WAITING && !node->state.awaits_lock);
     if (!world->any_lock)
         cluster_subscribe(&world->state,
                           KINDS(RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE,

@@ -13,8 +13,9 @@
 
 #include "sim/cluster/world/world.h"
 
-/* Call it when a node with `lock_retry` starts. */
-void lock_start(struct world *world, struct node *node);
+/* Call it when a node with `lock_retry` has taken its first step. The node may already lead and
+ * wait for its lock, because a library such as openraft resumes its term after a restart. */
+void lock_start(struct world *world);
 /* Handles EVENT_LOCK. */
 void lock_handle_timer(struct world *world, struct event *event);
 
