@@ -17,16 +17,20 @@ objects  := $(patsubst %.c,$(out)/o/%.o,$(sources) $(borrowed))
 cc       := clang --target=wasm32-wasi -msign-ext -mnontrapping-fptoint
 language := -std=c11 -D_POSIX_C_SOURCE=200809L -I$(out)/include -I. -include sim/wasi/posix.h \
             $(patsubst %,-D_WASI_EMULATED_%,SIGNAL GETPID PROCESS_CLOCKS)
-options  := -Os -Werror=implicit-function-declaration
-$(addprefix $(out)/o/,raft/% sim/cluster/% sim/observe/% sim/base/% sim/record.o): options += -O2
+options  := -Oz -Werror=implicit-function-declaration
+# Code that runs for every event is optimised for speed. All other code is optimised for the size of the page.
+per_run  := $(addprefix sim/,cluster/actions/% observe/harms/% observe/pool/% base/json% base/quantity.c base/scan.c base/suggest.c)
+hot      := $(filter-out $(per_run),$(filter raft/% sim/cluster/% sim/observe/% sim/base/% sim/record.c,$(sources)))
+$(hot:%.c=$(out)/o/%.o): options += -O2
 $(out)/o/$(out)/libyaml/%: options += -DYAML_VERSION_STRING='""' $(patsubst %,-DYAML_VERSION_%=0,MAJOR MINOR PATCH)
 
 # Memory is limited to 1 GiB; a scenario that needs more ends with "out of memory". SQLite's functions and zlib's
 # decompression are left undefined, because the playground has no files that need them.
+# Without --compress-relocations, every index and address is padded to five bytes.
 $(out)/raftsim.wasm: $(objects)
 	@echo '  linking $@'
 	@$(cc) -s -o $@ $^ $(addprefix -lwasi-emulated-,signal getpid) \
-	    -Wl,--import-undefined,--stack-first,-z,stack-size=2097152,--max-memory=1073741824
+	    -Wl,--import-undefined,--compress-relocations,--stack-first,-z,stack-size=2097152,--max-memory=1073741824
 
 $(out)/o/%.o: %.c scripts/compile/wasm.mk | $(out)/include/sim/cli/commands.def
 	@mkdir -p $(@D) && $(cc) $(language) $(options) -MMD -MP -c -o $@ $<
