@@ -168,3 +168,9 @@ holds "a pass that quotes a wait which no fault touched shows the failover, with
     --set 'topics=[{"name": "t", "partitions": 1, "replication_factor": 1}]' --set 'objectives={"client.wait_ms": "<= 15s"}' \
     --set 'clients=[{"produce": {"topic": "t", "every": "500ms", "from": "8s"}}]' \
     --set 'timeline=[{"at": "14s", "do": "crash", "node": "leader"}]'
+holds "the text begins with the wait that missed its limit, although records were lost" check_marks '"client.wait_ms": "<= 1s"' \
+    "'With acks=1' in facts['gist'] and facts['gist'].startswith('Client 2 got no acknowledgement')" \
+    --set duration=30s --set 'cluster={"nodes": 3, "raft": {"preset": "kraft"}}' \
+    --set 'topics=[{"name": "t", "partitions": 1, "replication_factor": 3}]' \
+    --set 'clients=[{"produce": {"topic": "t", "every": "500ms", "acks": 1}}, {"produce": {"topic": "t", "every": "500ms"}}]' \
+    --set 'timeline=[{"at": "10s", "do": "isolate", "node": "partition-leader:t/0", "for": "15s"}]'
