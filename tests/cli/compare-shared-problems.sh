@@ -23,7 +23,7 @@ holds "  the verdict begins with that objective" said "^SAME  $opening"
 holds "  also on the page, which is amber" grep -q "class=\"verdict warned\"><strong>SAME</strong> <span>$opening" "$folder/page/index.html"
 holds "  and whose first card is the objective" test "$(grep -oE '>(Objective|Harm|Convergence)<' "$folder/page/index.html" | head -n 1)" = '>Objective<'
 holds "  and in Markdown" grep -q '^\*\*SAME\*\* both sides miss an objective' "$folder/summary.md"
-holds "a gain that still misses the objective is amber" coloured $amber 'BETTER.*both sides miss' \
+holds "a gain that still misses the objective is amber" coloured $amber 'BETTER.* falls ' \
     "$folder/raft.json" --both network.latency=80ms --set network.latency=1ms --runs 100 "${missed[@]}"
 holds "a miss of B alone is not blamed on both sides" coloured $amber 'SAME.*B misses an objective' \
     "$folder/raft.json" "${same[@]}" --set 'objectives={"client.wait_ms": "<= 100ms"}'
@@ -33,3 +33,18 @@ holds "so is a harm of both sides" coloured $amber SAME "$folder/raft.json" "${s
     --both 'timeline=[{"at": "4s", "do": "crash", "node": ["n1", "n2"], "for": "40s"}]' --both duration=60s
 holds "so is a study whose rows all miss" coloured $amber SAME "$folder/raft.json" --runs 20 \
     --matrix network.latency=2000us,2001us --both network.latency=2ms "${missed[@]}"
+
+expect "a gain is compared" 0 "$program" compare "$folder/raft.json" --both network.latency=80ms \
+    --set network.latency=1ms --runs 100 "${missed[@]}"
+holds "  BETTER names the gain first, and then the miss" judged BETTER " falls " "Both sides miss an objective"
+plan lossy '{"duration": "45s", "cluster": {"nodes": 3, "controllers": 1, "raft": {"preset": "kraft-4.3"}},
+    "topics": [{"name": "t", "partitions": 1, "replication_factor": 1, "min_insync_replicas": 1}],
+    "clients": [{"produce": {"topic": "t", "every": "200ms"}}], "objectives": {"client.wait_ms": "<= 11s"},
+    "timeline": [{"at": "10s", "do": "disk-lose", "node": "n2"}, {"at": "11s", "do": "crash", "node": "n2", "power": true, "for": "6s"}]}'
+expect "two sides that lose data are compared" 0 "$program" compare "$folder/lossy.json" \
+    --set broker.session.timeout.ms=12000 --runs 20 --out "$folder/lossy"
+holds "  the banner tells the loss, although a time decides" grep -qE \
+    'class="verdict.*WORSE.* rises .*All 20 runs lost acknowledged data.*under A and B alike' "$folder/lossy/index.html"
+if command -v gnuplot >/dev/null; then
+    holds "  and the curves have the objective's limit" grep -qF 'limit <= 11s' "$folder/lossy/lossy-compared-curves.gp"
+fi

@@ -36,7 +36,7 @@ expect "both runs of --verify have the same end" 0 "$program" run "$etcd" --veri
 expect "a gate sees a wait that grows after the duration" 1 \
     "$program" compare "$etcd" --set 'clients[0].timeout=14s' --strict --runs 20
 "$program" compare "$etcd" --runs 20 --both 'timeline[0].node=all' --set election-timeout=1500 >"$folder/out"
-holds "two outages that never end are equally long" judged SAME "as did all 20 under A"
+holds "two outages that never end are equally long" judged SAME "under A and B alike"
 expect "a long planned outage does not hide slower elections" 1 "$program" compare "$etcd" --runs 30 --strict \
     --set election-timeout=1500 --both duration=120s --both 'expected_harms=["not-survived"]' \
     --both 'timeline=[{"at": "40s", "do": "crash", "node": "all", "for": "60s"},

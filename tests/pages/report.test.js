@@ -152,6 +152,16 @@ for (const name of Object.keys(settings))
         await page.close();
       });
 
+for (const name of Object.keys(settings).filter(name => name.startsWith('compare')))
+  test(`the first screen of ${name} has the cards and the whole first chart`, async () => {
+    const page = await open(made[name] ??= writeComparisonPage(name), 1280);
+    for (const part of [page.locator('.tiles'), page.locator('svg:visible').first()]) {
+      const {y, height} = await part.boundingBox();
+      assert.ok(y + height <= 800, `it ends at ${y + height} px`);
+    }
+    await page.close();
+  });
+
 const studies = {
   '2 values': ['network.loss=1%,10%'],
   '8 values': ['network.loss=0,0.01,0.02,0.05,0.1,0.15,0.2,0.3'],

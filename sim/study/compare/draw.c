@@ -9,6 +9,7 @@
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/compare/subject_chart.h"
+#include "sim/study/report/chart.h"
 
 enum { NAME_COLUMNS = 60 };
 
@@ -138,6 +139,25 @@ void chart_both_curves(const struct comparison *c, const char *const names[2],
         add_percentile_marks(c, names, diagram);
 }
 
+/* Marks the limits that B's objectives set for the metric of the curves, unless they are far beyond
+ * all samples. */
+static void add_limit_marks(const struct compare_report *report, struct diagram *curves)
+{
+    const struct objective_answers *answers = &report->variants[1].objectives;
+    const char *metric = report->runs->metrics[comparison_for_curves(report)->metric].name;
+    for (uint32_t i = 0; curves->count && i < answers->count; i++) {
+        const struct objective_answer *answer = &answers->items[i];
+        const char *statistic = answer->objective->statistic;
+        if (answer->objective->window || strcmp(answer->objective->metric, metric) != 0 ||
+            !is_on_scale_of_samples(statistic) || answer->limit->number > 2 * curves->x.to ||
+            answer->limit->number < curves->x.from / 2)
+            continue;
+        curves->x.from = fmin(curves->x.from, answer->limit->number * .95);
+        curves->x.to = fmax(curves->x.to, answer->limit->number * 1.05);
+        chart_limit(curves, statistic, answer->limit, "", BLACK);
+    }
+}
+
 /* Returns an empty diagram titled "SCENARIO: `what`", with the seeds as its note. The title begins
  * with a warning if a run broke safety. */
 static struct diagram new_titled_diagram(const struct compare_report *report, const char *what)
@@ -190,6 +210,7 @@ enum drawn draw_comparison_charts(const struct compare_report *report, const cha
     const char *labels[] = {scenario_legend_label(report, 0), scenario_legend_label(report, 1)};
     chart_subject_as_bars(report, &bars);
     chart_both_curves(comparison_for_curves(report), names, labels, &curves);
+    add_limit_marks(report, &curves);
     add_tail_curves(report, &quantiles);
     if (!quantiles.count)
         fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",

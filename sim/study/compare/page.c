@@ -519,9 +519,16 @@ static bool print_other_findings(const struct compare_report *report, struct doc
 {
     struct compare_findings findings = findings_in_order(report);
     bool harms_lead = findings.items[0].kind == FOUND_HARMS;
+    const struct harm_comparison *harms = &report->variants[1].change.harms;
+    bool are_harms_told = compare_worst_run(report->runs) == VERDICT_PASS &&
+                          harms->verdict == RATING_SAME && !harms->rows[ROW_MISSED].runs[0] &&
+                          !harms->rows[ROW_MISSED].runs[1] &&
+                          harms_headline_row(harms) == gravest_shared_harm(harms);
     bool gap = true;
     for (uint32_t i = 1; i < findings.count; i++) {
         const struct compare_finding *finding = &findings.items[i];
+        if (finding->kind == FOUND_HARMS && are_harms_told)
+            continue;
         if (finding->comparison && is_only_named(&report->variants[1].change, finding->comparison))
             continue;
         DOC_SAY(doc, describe_comparison_finding(report, finding), .gap = gap,

@@ -193,6 +193,11 @@ const char *compare_finding_reason(const struct compare_report *report,
 /* Returns one finding as a paragraph of its own, such as "Worse: failover rises ...". */
 const char *describe_comparison_finding(const struct compare_report *report,
                                         const struct compare_finding *finding);
+/* Returns the most serious harm that both sides have and B does not expect, or HARM_COUNT. */
+enum harm_id gravest_shared_harm(const struct harm_comparison *harms);
+/* Returns a sentence on that harm, or "" if there is none or the finding `told` names it. */
+const char *describe_shared_harm(const struct harm_comparison *harms,
+                                 const struct compare_finding *told);
 /* How many runs of A and of this side have each harm. */
 void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc);
 /* Returns the command that explains a run of this side with its leading harm, or "". */

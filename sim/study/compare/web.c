@@ -95,6 +95,22 @@ bool draw_comparison_objectives(const struct compare_report *report, struct obje
     return draw_objective_charts(&settings, charts.folder, charts.name, page, error);
 }
 
+/* The cards stand beside the first chart, so that both fit on the first screen. If the figures
+ * begin with a sentence instead, the cards have a row of their own. */
+static void add_cards_and_figures(const struct compare_report *report,
+                                  const struct subject *subject, const char *figures,
+                                  struct doc *doc)
+{
+    const char *grid = "<div class=\"figures\">\n";
+    bool is_beside = starts_with(figures, "<figure");
+    doc_print(doc, "%s", is_beside ? str("%s<div>\n", grid) : "");
+    add_result_cards(subject,
+                     (struct card_side[]){card_side_of_sweep(&report->runs->sides[0].sweep),
+                                          card_side_of_sweep(&report->runs->sides[1].sweep)},
+                     2, doc);
+    doc_print(doc, "%s%s</div>\n", is_beside ? "</div>\n" : grid, figures);
+}
+
 /* Writes the comparison's index.html into `folder`, and draws the objectives' charts for it.
  * Returns false if either fails. */
 static bool write_index_html(const struct compare_report *report, const char *folder,
@@ -105,24 +121,20 @@ static bool write_index_html(const struct compare_report *report, const char *fo
     compare_print_head(report, &doc);
     compare_notes(report, &doc);
     const struct subject subject = compare_pair_judgement(report).subject;
-    add_result_cards(&subject,
-                     (struct card_side[]){card_side_of_sweep(&report->runs->sides[0].sweep),
-                                          card_side_of_sweep(&report->runs->sides[1].sweep)},
-                     2, &doc);
     const struct objective_charts objectives = {&subject, folder, name, "setting"};
     const struct comparison *c = comparison_to_chart(report);
     bool of_objective = subject.kind == SUBJECT_OBJECTIVE, drawn = true, has_curves = false;
-    doc_print(&doc, "<div class=\"figures\">\n");
+    struct doc figures = {.format = DOC_HTML};
     if (of_objective)
-        drawn = draw_comparison_objectives(report, objectives, &doc, error);
+        drawn = draw_comparison_objectives(report, objectives, &figures, error);
     else
-        has_curves = !add_subject_bars(report, folder, name, &doc);
+        has_curves = !add_subject_bars(report, folder, name, &figures);
     if (has_curves)
-        add_distribution_charts(c, folder, name, &doc);
+        add_distribution_charts(c, folder, name, &figures);
     struct example_run example = {.settings = "under B", folder, str("%s" EXAMPLE_SUFFIX, name)};
     if (find_run_with_subject(report, 1, &subject, &example))
-        drawn &= draw_example_run(example, &doc, error) != DRAWN_FAILED;
-    doc_print(&doc, "</div>\n");
+        drawn &= draw_example_run(example, &figures, error) != DRAWN_FAILED;
+    add_cards_and_figures(report, &subject, str_take(&figures.text), &doc);
     DOC_SECTION(&doc, "Convergence, term churn and failover", .anchor = "results");
     DOC_SAY(&doc, "This table counts every election and outage, by its cause. The cards count only "
                   "the longest of each run.");
