@@ -40,7 +40,7 @@ holds "  BETTER names the gain first, and then the miss" judged BETTER " falls "
 plan lossy '{"duration": "45s", "cluster": {"nodes": 3, "controllers": 1, "raft": {"preset": "kraft-4.3"}},
     "topics": [{"name": "t", "partitions": 1, "replication_factor": 1, "min_insync_replicas": 1}],
     "clients": [{"produce": {"topic": "t", "every": "200ms"}}], "objectives": {"client.wait_ms": "<= 11s"},
-    "timeline": [{"at": "10s", "do": "disk-lose", "node": "n2"}, {"at": "11s", "do": "crash", "node": "n2", "power": true, "for": "6s"}]}'
+    "timeline": [{"at": "10s", "do": "disk-lose", "node": "n1"}, {"at": "11s", "do": "crash", "node": "n1", "power": true, "for": "6s"}]}'
 expect "two sides that lose data are compared" 0 "$program" compare "$folder/lossy.json" \
     --set broker.session.timeout.ms=12000 --runs 20 --out "$folder/lossy"
 holds "  the banner tells the loss, although a time decides" grep -qE \
@@ -48,3 +48,7 @@ holds "  the banner tells the loss, although a time decides" grep -qE \
 if command -v gnuplot >/dev/null; then
     holds "  and the curves have the objective's limit" grep -qF 'limit <= 11s' "$folder/lossy/lossy-compared-curves.gp"
 fi
+expect "two sides that wait for a majority are compared" 0 "$program" compare "$folder/raft.json" --runs 50 \
+    --both 'timeline=[{"at": "4s", "do": "isolate", "node": "leader", "for": "30s"}, {"at": "9s", "do": "crash", "node": "majority", "for": "14s"}]' \
+    --both duration=50s --both cluster.raft.pre_vote=false --set cluster.raft.pre_vote=true
+holds "  the verdict tells the gain, and the problem that remains" judged BETTER "had term churn, and none did" "under A and B alike"
