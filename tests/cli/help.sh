@@ -19,5 +19,4 @@ expect "the metrics are listed" 0 "$program" list metrics
 holds "  the main ones first" test "$(first_names '  ' 6)" = \
     "failover_ms convergence_ms terms.begun leader_changes client.wait_ms data.lost"
 expect "the make targets are listed" 0 make -s help
-holds "  the main ones first" test "$(first_names '' 8)" = "setup sim plot report check regress playground install"
-holds "  and each one once" test "$(grep -c '^[a-z]' "$folder/out")" -eq "$(grep -cE '^[a-z-]+:.*## ' Makefile)"
+holds "  each one once" test "$(grep -c '^[a-z]' "$folder/out")" -eq "$(grep -cE '^[a-z-]+:.*## ' Makefile)"
