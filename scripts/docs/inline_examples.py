@@ -54,6 +54,8 @@ def rules_of(page: pathlib.Path) -> list[Rule]:
     for number, line in enumerate(RULES.read_text().splitlines(), 1):
         if line.startswith("["):
             section = line.strip("[]")
+            if not pathlib.Path(section).is_file():
+                raise SystemExit(f"{RULES}:{number}: there is no page {section}")
         elif section != str(page) or not line or line.startswith("#"):
             continue
         elif line.startswith("`"):
