@@ -52,3 +52,6 @@ expect "two sides that wait for a majority are compared" 0 "$program" compare "$
     --both 'timeline=[{"at": "4s", "do": "isolate", "node": "leader", "for": "30s"}, {"at": "9s", "do": "crash", "node": "majority", "for": "14s"}]' \
     --both duration=50s --both cluster.raft.pre_vote=false --set cluster.raft.pre_vote=true
 holds "  the verdict tells the gain, and the problem that remains" judged BETTER "had term churn, and none did" "under A and B alike"
+expect "a shorter outage is compared" 0 "$program" compare "$folder/raft.json" --runs 20 --both duration=60s \
+    --both 'timeline=[{"at": "4s", "do": "crash", "node": "all", "for": "40s"}]' --set 'timeline[0].for=20s'
+holds "  a harm that became milder remains, but is not the same on both sides" eval 'says "Even under B" && lacks "alike"'

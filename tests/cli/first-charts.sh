@@ -57,7 +57,10 @@ expect "every row of a study misses a failover limit by the same time" 1 "$progr
     --objective 'failover_ms<=500ms' --out "$folder/flat"
 read_page flat
 holds "the page still opens with the failovers" first_chart_is "failover distribution"
-holds "  and their limit" grep -q 'limit 500 ms' "$folder"/flat/*-curves.gp
+holds "  and their limit" grep -q 'limit <= 500ms' "$folder"/flat/*-curves.gp
+expect "every row of a study meets a failover limit by far" 0 "$program" report "$folder/crash.json" --runs 4 \
+    --matrix network.latency=1ms,5ms --objective 'failover_ms<=10m' --out "$folder/far"
+holds "  that limit does not squash the curves" awk '/limit/ { exit 1 }' "$folder"/far/*-curves.gp
 
 expect "a leader that pauses briefly is reported" 1 "$program" report "$folder/crash.json" --runs 20 --out "$folder/resumed" \
     --objective 'client.wait_ms<=100ms' --set 'timeline=[{"at": "10s", "do": "pause", "node": "leader", "for": "700ms"}]'

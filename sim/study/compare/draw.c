@@ -9,7 +9,6 @@
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/compare/subject_chart.h"
-#include "sim/study/report/chart.h"
 
 enum { NAME_COLUMNS = 60 };
 
@@ -149,8 +148,8 @@ static void add_limit_marks(const struct compare_report *report, struct diagram 
         const struct objective_answer *answer = &answers->items[i];
         const char *statistic = answer->objective->statistic;
         if (answer->objective->window || strcmp(answer->objective->metric, metric) != 0 ||
-            !is_on_scale_of_samples(statistic) || answer->limit->number > 2 * curves->x.to ||
-            answer->limit->number < curves->x.from / 2)
+            !is_on_scale_of_samples(statistic) ||
+            !is_limit_near(answer->limit, curves->x.from, curves->x.to))
             continue;
         curves->x.from = fmin(curves->x.from, answer->limit->number * .95);
         curves->x.to = fmax(curves->x.to, answer->limit->number * 1.05);

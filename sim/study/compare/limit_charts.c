@@ -3,10 +3,33 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/base/statistics.h"
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/objectives.h"
 
 #define FILE_NAME "%s-objective-%u"
+
+bool is_on_scale_of_samples(const char *statistic)
+{
+    uint64_t share, of;
+    return !statistic || metric_list_contains("min max mean", statistic) ||
+           percentile_parse(statistic, &share, &of);
+}
+
+void chart_limit(struct diagram *diagram, const char *statistic, const struct bound *limit,
+                 const char *state, enum colour colour)
+{
+    uint64_t share = !statistic || strcmp(statistic, "min") != 0, of = 1;
+    if (statistic)
+        percentile_parse(statistic, &share, &of);
+    diagram_mark(diagram, (double[]){limit->number, 100 * (double)share / (double)of}, colour,
+                 JOIN(": ", str("%s %s", statistic ? statistic : "limit", limit->text), state));
+}
+
+bool is_limit_near(const struct bound *limit, double least, double most)
+{
+    return limit->number >= least / 2 && limit->number <= 2 * most;
+}
 
 const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
                                                        const struct objective_answer *wanted)

@@ -1,5 +1,5 @@
 /* Draws one chart per objective, which shows the objective's limit and the value that each compared
- * configuration reached. */
+ * configuration reached. Also marks limits on percentile curves. */
 #ifndef SIM_STUDY_COMPARE_LIMIT_CHARTS_H
 #define SIM_STUDY_COMPARE_LIMIT_CHARTS_H
 
@@ -19,6 +19,13 @@ struct charted_configurations {
     const struct subject *first; /* if it is an objective, its chart comes first */
 };
 
+/* Returns true if the statistic, which may be NULL, has the scale of its samples, unlike a sum. */
+bool is_on_scale_of_samples(const char *statistic);
+/* Marks a limit on a percentile curve, at the height of its statistic. `state` may be "". */
+void chart_limit(struct diagram *diagram, const char *statistic, const struct bound *limit,
+                 const char *state, enum colour colour);
+/* Returns false if an axis that also shows the limit would squash values of this range. */
+bool is_limit_near(const struct bound *limit, double least, double most);
 /* Returns the result with the same objective and limit as `wanted`, or NULL. */
 const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
                                                        const struct objective_answer *wanted);

@@ -520,10 +520,11 @@ static bool print_other_findings(const struct compare_report *report, struct doc
     struct compare_findings findings = findings_in_order(report);
     bool harms_lead = findings.items[0].kind == FOUND_HARMS;
     const struct harm_comparison *harms = &report->variants[1].change.harms;
-    bool are_harms_told = compare_worst_run(report->runs) == VERDICT_PASS &&
-                          harms->verdict == RATING_SAME && !harms->rows[ROW_MISSED].runs[0] &&
-                          !harms->rows[ROW_MISSED].runs[1] &&
-                          harms_headline_row(harms) == gravest_shared_harm(harms);
+    bool are_harms_told =
+        compare_worst_run(report->runs) == VERDICT_PASS &&
+        (harms->verdict == RATING_SAME || is_gain_clearer_in_metric(&report->variants[1].change)) &&
+        !harms->rows[ROW_MISSED].runs[0] && !harms->rows[ROW_MISSED].runs[1] &&
+        harms_headline_row(harms) == gravest_shared_harm(harms);
     bool gap = true;
     for (uint32_t i = 1; i < findings.count; i++) {
         const struct compare_finding *finding = &findings.items[i];

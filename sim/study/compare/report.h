@@ -193,6 +193,8 @@ const char *compare_finding_reason(const struct compare_report *report,
 /* Returns one finding as a paragraph of its own, such as "Worse: failover rises ...". */
 const char *describe_comparison_finding(const struct compare_report *report,
                                         const struct compare_finding *finding);
+/* Returns true if the main harm became milder but no rarer, and a metric improved too. */
+bool is_gain_clearer_in_metric(const struct change_verdict *change);
 /* Returns the most serious harm that both sides have and B does not expect, or HARM_COUNT. */
 enum harm_id gravest_shared_harm(const struct harm_comparison *harms);
 /* Returns a sentence on that harm, or "" if there is none or the finding `told` names it. */

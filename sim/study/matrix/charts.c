@@ -7,6 +7,7 @@
 #include "sim/observe/run/expectation.h"
 #include "sim/show/gnuplot/web.h"
 #include "sim/study/compare/cards.h"
+#include "sim/study/compare/limit_charts.h"
 #include "sim/study/compare/subject_chart.h"
 #include "sim/study/matrix/matrix.h"
 
@@ -516,13 +517,15 @@ static void draw_distributions(struct canvas *canvas)
     }
     strs_add(&canvas->notes, IF(shown < rows, "%u of %u rows", shown, rows));
     const struct objective_answer *objective = diagram->count ? objective_of_curves(matrix) : NULL;
-    if (objective)
+    /* A missed limit is what the chart is about, however far away it is. */
+    bool shows_limit = objective && (objective->state != OBJECTIVE_MET ||
+                                     is_limit_near(objective->limit, extent.least, extent.most));
+    if (shows_limit)
         extend_to_include(&extent, objective->limit->number);
     diagram->x = value_axis(what, true, extent);
     diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 100};
-    if (objective)
-        diagram_mark(diagram, (double[]){objective->limit->number, diagram->y.to}, BLACK,
-                     str("limit %s", str_span_ms(objective->limit->number)));
+    if (shows_limit)
+        chart_limit(diagram, NULL, objective->limit, "", BLACK);
     draw_chart_into_page(
         canvas, "curves",
         SENTENCES("Each curve is one row of the table.",

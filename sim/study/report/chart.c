@@ -61,23 +61,6 @@ struct drawn_samples objective_points(const struct study *study,
     return drawn;
 }
 
-bool is_on_scale_of_samples(const char *statistic)
-{
-    uint64_t share, of;
-    return !statistic || metric_list_contains("min max mean", statistic) ||
-           percentile_parse(statistic, &share, &of);
-}
-
-void chart_limit(struct diagram *diagram, const char *statistic, const struct bound *limit,
-                 const char *state, enum colour colour)
-{
-    uint64_t share = !statistic || strcmp(statistic, "min") != 0, of = 1;
-    if (statistic)
-        percentile_parse(statistic, &share, &of);
-    diagram_mark(diagram, (double[]){limit->number, 100 * (double)share / (double)of}, colour,
-                 JOIN(": ", str("%s %s", statistic ? statistic : "limit", limit->text), state));
-}
-
 bool chart_mark_percentile(struct diagram *diagram, const char *statistic, struct value value,
                            const char *value_text, enum colour colour)
 {

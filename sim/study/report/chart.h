@@ -60,11 +60,6 @@ const char *chart_raft_suffix(const struct study *study);
  * The caller frees `items`. */
 struct drawn_samples objective_points(const struct study *study,
                                       const struct objective_answer *answer);
-/* Returns true if the statistic, which may be NULL, has the scale of its samples, unlike a sum. */
-bool is_on_scale_of_samples(const char *statistic);
-/* Marks a limit on a percentile curve, at the height of its statistic. `state` may be "". */
-void chart_limit(struct diagram *diagram, const char *statistic, const struct bound *limit,
-                 const char *state, enum colour colour);
 /* Marks the percentile that a verdict names. Returns false if `statistic`, which may be NULL, is no
  * percentile or has no value. */
 bool chart_mark_percentile(struct diagram *diagram, const char *statistic, struct value value,

@@ -5,6 +5,7 @@
 
 #include "sim/show/objectives.h"
 #include "sim/show/tally.h"
+#include "sim/study/compare/limit_charts.h"
 #include "sim/study/report/chart.h"
 
 struct curve {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/show/objectives.h"
+#include "sim/study/compare/limit_charts.h"
 #include "sim/study/report/chart.h"
 
 /* Returns the name of an objective's curve. Objectives on the same samples get the same name,
