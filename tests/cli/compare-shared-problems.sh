@@ -20,6 +20,7 @@ expect "  and exit with 0" 0 "$program" compare "$folder/raft.json" "${same[@]}"
     --out "$folder/page" --summary "$folder/summary.md"
 opening='both sides miss an objective. Under B, all 20 runs missed'
 holds "  the verdict begins with that objective" said "^SAME  $opening"
+holds "  and the next sentence has a capital letter" says_like "the worst took [0-9.]+ m?s\. [A-Z]"
 holds "  also on the page, which is amber" grep -q "class=\"verdict warned\"><strong>SAME</strong> <span>$opening" "$folder/page/index.html"
 holds "  and whose first card is the objective" test "$(grep -oE '>(Objective|Harm|Convergence)<' "$folder/page/index.html" | head -n 1)" = '>Objective<'
 holds "  and in Markdown" grep -q '^\*\*SAME\*\* both sides miss an objective' "$folder/summary.md"
