@@ -21,6 +21,13 @@ const STUDIES = [
   ['report', '--matrix', 'network.transport=tcp,messages'],
   ['report', '--matrix', 'disk.fsync=1ms,30ms,400ms', '--matrix', 'network.rtt=2ms,80ms']];
 
+/* A scenario that works only over TCP cannot vary its transport, and gets the first study instead. */
+function studyOf(scenario, seed) {
+  const study = STUDIES[(seed - 1 >> 1) % STUDIES.length];
+  const needsTcp = () => spawnSync(RAFTSIM, ['run', scenario, '--set', 'network.transport=messages']).status === 2;
+  return study.includes('network.transport=tcp,messages') && needsTcp() ? STUDIES[0] : study;
+}
+
 /* Runs the command, and returns the path of the file with that ending among those that it wrote. */
 function write([command, ...flags], scenario, out, ending) {
   const {stderr} = spawnSync(RAFTSIM, [command, scenario, ...flags, '--out', out], {encoding: 'utf8'});
@@ -42,7 +49,9 @@ async function show(path, width) {
 async function problemsInTab(where, needed = []) {
   const {problems, count, written} = await judgePage(tab);
   problems.push(...needed.filter(words => !written.includes(words)).map(words => `"${words}" is left out`));
-  assert.ok(count > 3, `${where} has only ${count} labels`);
+  // A phone hides a run's timeline, which may be the only chart.
+  const showsNoChart = await tab.locator('figure.wide').count() && !await tab.locator('figure:visible').count();
+  assert.ok(count > 3 || showsNoChart, `${where} has only ${count} labels`);
   return [...problems, ...errors.splice(0)].map(problem => `${where}: ${problem}`);
 }
 
@@ -97,7 +106,7 @@ for (const seed of seeds)
   test(`every label is legible in the plot, picture, report and study of random scenario ${seed}`, async () => {
     const scenario = join(folder, `incident-${seed}.json`), out = name => join(folder, `${name}-${seed}`);
     writeFileSync(scenario, execFileSync('python3', ['-B', 'tests/drawn/objective_incidents.py', seed], {cwd: top}));
-    const picture = write(['plot'], scenario, out('plot'), '.html'), study = STUDIES[(seed - 1 >> 1) % STUDIES.length];
+    const picture = write(['plot'], scenario, out('plot'), '.html'), study = studyOf(scenario, seed);
     const problems = [
       ...await problemsOfPicture(picture),
       ...await problemsOfCharts(picture.replace(/html$/, 'svg'), [1000]),

@@ -59,7 +59,7 @@ playgroundTest('Apply gives the run of the native flags, and is undone in one st
 });
 
 /* These fixes add a list, append to a list, shorten a list and delete a key. */
-for (const name of ['incidents/i7-all-initialise', 'read-lease-late-answers', 'new-address', 'reported/remote-waits-1000-ticks'])
+for (const name of ['incidents/i7-all-initialise', 'kraft-cannot-dial', 'new-address', 'reported/remote-waits-1000-ticks'])
   test(`the edits of each fix for ${name} give the hash of its flags`, () => {
     const scenario = shipped(name), explanation = native(scenario, 'explain', '-v', '--runs', '2');
     const hashes = explanation.page.flatMap(({items}) => items).filter(({edits}) => edits)
