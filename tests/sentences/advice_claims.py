@@ -110,12 +110,25 @@ def leaderless_partition_ms(run: Json) -> float:
                 if one["subject"] == "partition"), default=0)
 
 
+def not_survived_ms(run: Json) -> float:
+    """Returns for how long the cluster did not survive. That time can be a part of an outage, which no metric measures."""
+    lengths = (re.search(r" for ([\d.]+) (ms|s)\b", harm["text"]) for harm in run["harms"] if harm["name"] == "not-survived")
+    return max((float(found[1]) * UNITS[found[2]] for found in lengths if found), default=0)
+
+
+def remaining_shares(before: Json, after: Json) -> list[float]:
+    """Returns which share of each measure of the problem remains."""
+    worst = before["harms"][0]["name"] if before["harms"] else None
+    sizes = [(metric(before, name), metric(after, name)) for name in (SIZES[:1] if worst == "data-lost" else SIZES)]
+    if worst == "not-survived" and not_survived_ms(after):
+        sizes.append((not_survived_ms(before), not_survived_ms(after)))
+    return [new / old for old, new in sizes if old]
+
+
 def is_smaller(before: Json, after: Json) -> bool:
     """Returns whether the worst harm is gone, or some measure of the problem fell by a tenth."""
     worst = before["harms"][0]["name"] if before["harms"] else None
-    sizes = SIZES[:1] if worst == "data-lost" else SIZES
-    return (worst is not None and worst not in harms_of(after)) or any(
-        metric(after, name) < 0.9 * metric(before, name) for name in sizes)
+    return (worst is not None and worst not in harms_of(after)) or any(share < 0.9 for share in remaining_shares(before, after))
 
 
 @dataclass
@@ -281,9 +294,7 @@ def share_of_harm(case: Case, kept: list[str | None]) -> list[float]:
         return [0]
     if worst == "long-outage" and re.match(r"\S+/\d+ had no working leader", before["harms"][0]["text"]):
         return [leaderless_partition_ms(after) / leaderless_partition_ms(before)]
-    sizes = SIZES[:1] if worst == "data-lost" else SIZES
-    return [1] if worst in ENDLESS | {"safety"} else [
-        metric(after, name) / metric(before, name) for name in sizes if metric(before, name)]
+    return [1] if worst in ENDLESS | {"safety"} else remaining_shares(before, after)
 
 
 def is_enough(case: Case, kept: list[str | None]) -> bool | None:

@@ -90,6 +90,8 @@ class Trace:
 
     def outages(self, subject, name=None):
         """Returns (name, from, to) for the rows of `run`'s list, without the startup."""
+        if subject == "writes" and name and name.startswith("__consumer_offsets/"):  # The list has these as "coordinator".
+            subject = "coordinator"
         return [(one["name"], round(one["start_ms"] * MS), self.end if one["end_ms"] is None else round(one["end_ms"] * MS))
                 for one in self.result["outages"]
                 if one["subject"] == subject and name in (None, one["name"]) and one["start_ms"]]
