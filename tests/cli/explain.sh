@@ -89,7 +89,7 @@ explain "$folder/replaced.json"
 tells "servers that are replaced one by one must be removed one by one" "The quorum grew from 2 to 4" \
     " Survive it next time: 1 Remove each voter that is permanently down" "raft/peers.json"
 explain scenarios/migration-pauses.json
-holds "how often random faults hit the leader is luck: all seeds count" says_like "other seeds .* fix 1\)?( [0-9.]+ m?s){3}"
+holds "how often random faults hit the leader is luck: all seeds count" says_like "other seeds .*fix 1\)?( [0-9.]+ m?s){3}"
 cat >"$folder/stale.json" <<'END'
 {"seed": 1, "duration": "60s", "network": {"rtt": "1ms"},
  "cluster": {"nodes": 3, "zones": {"a": ["n1"], "b": ["n2", "n3"]}, "raft": {"flavor": "paper",
