@@ -418,6 +418,7 @@ struct raft_config {
     uint64_t snapshot_every; /* for a library, which makes its own snapshots; 0: not set */
     struct raft_append_limit append_limit; /* for a node without options.entries_max */
     struct raft_sizes sizes;               /* required if append_limit has bytes */
+    bool joins_as_learner;                 /* or did so, whatever its role is now */
 };
 
 #define RAFT_INPUTS(X)                                                                             \
@@ -592,6 +593,9 @@ struct raft_backend {
     /* Followers fetch the log, as in KRaft. Such a node gets UNREACHABLE when a connection fails,
      * and takes a TRANSFER to RAFT_NONE as the order to resign. */
     bool fetches;
+    bool needs_join_role; /* a node is restarted if its raft_config.joins_as_learner changes */
+    /* The longest round trip, with one disk sync, that a user's library supports. 0: any. */
+    uint64_t round_trip_max_ns;
     /* Timers that are fixed in a user's library. All 0: its nodes follow their options. */
     struct raft_timeouts {
         uint64_t election_min_ns, election_max_ns, heartbeat_ns;

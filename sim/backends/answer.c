@@ -68,7 +68,8 @@ static const char *requirement_name(uint32_t need)
     static const char *const needs[] = {[RAFTSIM_TCP] = "tcp",
                                         [RAFTSIM_WAIT_FOR_DISK] = "wait_for_disk",
                                         [RAFTSIM_NO_LEARNERS] = "no_learners",
-                                        [RAFTSIM_NO_SINGLE_NODE] = "no_single_node"};
+                                        [RAFTSIM_NO_SINGLE_NODE] = "no_single_node",
+                                        [RAFTSIM_JOIN_ROLE] = "join_role"};
     return need < countof(needs) ? needs[need] : NULL;
 }
 
@@ -507,6 +508,7 @@ bool hello_answer_parse(struct program_hello *hello, const char *line, size_t si
                                      {"election_min", .u64 = &hello->election_min_ns},
                                      {"election_max", .u64 = &hello->election_max_ns},
                                      {"heartbeat", .u64 = &hello->heartbeat_ns},
+                                     {"round_trip_max", .u64 = &hello->round_trip_max_ns},
                                      {"fail", .read = read_failure_at_hello},
                                      {0}};
     struct cursor cursor = {line, line, line + size, error};
@@ -739,6 +741,7 @@ bool answer_parse(struct program_answer *answer, const char *line, size_t size,
         {"reads", .each = read_client_read_result},
         {"compact", .u64 = &answer->compact},
         {"save_commit", .u64 = &answer->commit, .present = &answer->saves_commit},
+        {"sync_commit", .u64 = &answer->commit, .present = &answer->syncs_commit},
         {"progress", .each = read_progress, .present = &answer->shows_progress},
         {"apply", .each = read_applied_entry},
         {"voters", .each = read_voter, .present = &answer->shows_voters},
@@ -752,7 +755,7 @@ bool answer_parse(struct program_answer *answer, const char *line, size_t size,
     answer->entry_count = answer->message_count = answer->change_count = answer->read_count = 0;
     answer->from = answer->wake = answer->compact = 0;
     answer->restores = answer->progress_count = answer->apply_count = answer->voter_count = 0;
-    answer->shows_applied = answer->shows_voters = answer->fails = false;
+    answer->shows_applied = answer->shows_voters = answer->syncs_commit = answer->fails = false;
     answer->store.size = 0;
     text_clear(&answer->lines);
     text_clear(&answer->failure);

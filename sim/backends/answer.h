@@ -15,11 +15,11 @@ struct piece {
 /* One parsed answer of the user's program. The arrays are reused for the next answer, and their
  * elements point into the parsed line. */
 struct program_answer {
-    bool saves, saves_commit, appends, fails;
+    bool saves, saves_commit, syncs_commit, appends, fails;
     uint32_t restores;
     uint64_t term; /* `term` and `vote` are valid only if `saves` is set */
     uint32_t vote;
-    uint64_t commit; /* valid if `saves_commit` is set */
+    uint64_t commit; /* valid if `saves_commit` or `syncs_commit` is set */
     uint64_t from;   /* the first index to write, if `appends` is set */
     uint32_t entry_count, message_count;
     struct raftsim_entry *entries;
@@ -61,7 +61,8 @@ struct program_hello {
      * that it requires (`needs`). The bits are those of raftsim_library. */
     uint32_t takes, needs;
     uint32_t one_node; /* 1: each node needs its own process, which a crash kills */
-    uint64_t election_min_ns, election_max_ns, heartbeat_ns; /* 0: not declared */
+    uint64_t election_min_ns, election_max_ns, heartbeat_ns,
+        round_trip_max_ns; /* 0: not declared */
     char name[64];
 };
 bool hello_answer_parse(struct program_hello *hello, const char *line, size_t size,

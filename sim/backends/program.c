@@ -12,7 +12,7 @@
 #include "sim/base/text.h"
 
 /* Adding a feature needs no new protocol version: a program gets new calls and keys only if it
- * lists them in "takes". */
+ * lists them in "takes" or "needs". */
 enum { PROTOCOL = 1 };
 
 /* A user's Raft program, wrapped so that it looks like a library. */
@@ -92,6 +92,7 @@ static bool exchange_hello(struct program *program, const struct program_link *l
     program->library.election_min_ns = hello->election_min_ns;
     program->library.election_max_ns = hello->election_max_ns;
     program->library.heartbeat_ns = hello->heartbeat_ns;
+    program->library.round_trip_max_ns = hello->round_trip_max_ns;
     return *hello->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
 }
 
@@ -147,6 +148,8 @@ static void carry_out_answer(struct node *node)
     }
     if (answer->saves_commit)
         node->host->save_commit(node->sim, answer->commit);
+    if (answer->syncs_commit)
+        node->host->sync_commit(node->sim, answer->commit);
     if (answer->saves)
         node->host->save(node->sim, answer->term, answer->vote);
     if (answer->restores)
@@ -313,6 +316,8 @@ static void *open_node(const struct raftsim_host *host, void *sim,
     begin_request(program, "start");
     request_add_number(&program->request, ",\"node\":", node->number);
     add_start_fields(&program->request, start, program->library.takes);
+    if (program->library.needs >> RAFTSIM_JOIN_ROLE & 1)
+        request_add_bool(&program->request, ",\"joins_as_learner\":", start->joins_as_learner);
     send_request_and_handle_answer(node);
     return node;
 }

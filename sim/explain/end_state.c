@@ -6,6 +6,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/run/account.h"
 #include "sim/scenario/epochs.h"
+#include "sim/scenario/round_trip.h"
 
 bool run_shows_library_bug(const struct run *run)
 {
@@ -323,6 +324,55 @@ static const char *replication_text(const struct standstill *standstill, uint32_
                str_at(heard->at_ns), append_reply_text(standstill, id));
 }
 
+/* Returns the followers whose acknowledgement of that entry has reached the leader. */
+static struct raft_set acknowledged_by(const struct standstill *standstill, uint32_t leader,
+                                       uint64_t index)
+{
+    const struct standstill_node *node = &standstill->nodes[leader];
+    struct raft_set followers = {{0}};
+    for (uint32_t id = 1; id <= standstill->node_count; id++) {
+        const struct record *highest = &standstill->nodes[id].acknowledged;
+        if (highest->peer == leader && highest->term == node->facts.term &&
+            highest->index >= index && members_vote(&node->members, id))
+            raft_set_add(&followers, id);
+    }
+    return followers;
+}
+
+/* Says whether a leader that cannot commit lacks acknowledgements, or does not count them. */
+static const char *acknowledgements_text(const struct standstill *standstill, uint32_t leader)
+{
+    const struct standstill_node *node = &standstill->nodes[leader];
+    struct raft_set best = {{0}};
+    uint64_t best_index = node->facts.commit;
+    for (uint32_t id = 1; id <= standstill->node_count; id++) {
+        uint64_t index = standstill->nodes[id].acknowledged.index;
+        const struct raft_set followers = acknowledged_by(standstill, leader, index);
+        struct raft_set all = followers;
+        raft_set_add(&all, leader);
+        if (index > best_index && raft_set_has(&followers, id) &&
+            members_quorum(&node->members, &all)) {
+            best = followers;
+            best_index = index;
+        }
+    }
+    if (best_index > node->facts.commit)
+        return str("A quorum's acknowledgements of entry %" PRIu64 " arrived (from %s).",
+                   best_index, names(standstill, &best));
+    struct raft_set alone = {{0}};
+    raft_set_add(&alone, leader);
+    return IF(node->facts.last > node->facts.commit && !members_quorum(&node->members, &alone),
+              "No quorum's acknowledgements of entry %" PRIu64 " arrived.", node->facts.commit + 1);
+}
+
+/* A library may ignore a reply that comes after its own timeout. */
+static const char *commit_text(const struct standstill *standstill, uint32_t leader)
+{
+    return SENTENCES(acknowledgements_text(standstill, leader),
+                     str("Apart from faults, %s.",
+                         round_trip_text(scenario_round_trip(standstill->run->scenario))));
+}
+
 static const char *state_text(const struct standstill *standstill, uint32_t id, bool with_voters)
 {
     const struct standstill_node *node = &standstill->nodes[id];
@@ -358,6 +408,7 @@ struct lines end_state_lines(const struct standstill *standstill, uint32_t candi
     if (!standstill->ended || !run_failed_to_elect(standstill->run))
         return lines;
     const char *voters = common_voters_text(standstill);
+    bool cannot_commit = end_kind_of(standstill) == END_NO_COMMIT;
     lines_add(&lines, "",
               str("At %s, %s%s:", str_at(standstill->at_ns),
                   standstill->led ? str("%s after the last leader stopped working",
@@ -373,11 +424,14 @@ struct lines end_state_lines(const struct standstill *standstill, uint32_t candi
                          !campaign_is_overdue(standstill, id));
         lines_add(&lines, name(standstill, id),
                   !node->facts.up ? "down."
-                  : is_brief
-                      ? state_text(standstill, id, !*voters)
-                      : SENTENCES(state_text(standstill, id, !*voters),
-                                  replication_text(standstill, id), campaigns_text(standstill, id),
-                                  is_told ? round_text(standstill, id) : ""));
+                  : is_brief      ? state_text(standstill, id, !*voters)
+                                  : SENTENCES(state_text(standstill, id, !*voters),
+                                              replication_text(standstill, id),
+                                         cannot_commit && node->facts.role == RAFT_LEADER
+                                                  ? commit_text(standstill, id)
+                                                  : "",
+                                              campaigns_text(standstill, id),
+                                         is_told ? round_text(standstill, id) : ""));
     }
     if (standstill->node_count > STANDSTILL_NODES)
         lines_add(&lines, "..",

@@ -343,6 +343,17 @@ static void handle_request(struct standstill *standstill, const struct step *ste
                         step->output->deadline_ns != voter->deadline_own_ns;
 }
 
+static void handle_append_reply(struct standstill *standstill, const struct step *step)
+{
+    const struct raft_view *view = standstill->run->cluster->nodes[step->id]->view;
+    const struct raft_message *reply = step->received;
+    struct record *highest = &standstill->nodes[reply->from].acknowledged;
+    if (!reply->reject && view->role == RAFT_LEADER && reply->term == view->term &&
+        (reply->term > highest->term ||
+         (reply->term == highest->term && reply->index > highest->index)))
+        *highest = (struct record){.peer = step->id, .term = reply->term, .index = reply->index};
+}
+
 static void handle_message(struct standstill *standstill, const struct step *step)
 {
     struct standstill_node *node = &standstill->nodes[step->id];
@@ -353,6 +364,8 @@ static void handle_message(struct standstill *standstill, const struct step *ste
         handle_request(standstill, step);
     } else if (step->round) {
         step->round->requests[message->from].stays_behind = view->term < message->term;
+    } else if (message->kind == RAFT_MSG_APPEND_REPLY) {
+        handle_append_reply(standstill, step);
     } else if (is_from_leader(message)) {
         node->heartbeat =
             (struct record){.at_ns = cluster->now_ns, .term = message->term, .peer = message->from};

@@ -97,6 +97,7 @@ struct standstill_node {
     uint64_t restart_ns, restart_own_ns, deadline_own_ns;
     bool has_reason_to_restart;               /* in its current step */
     struct step_message append, append_reply; /* its latest, if `label.from` is set */
+    struct record acknowledged; /* its highest acknowledgement that reached a leader in its term */
     struct record vote, heartbeat; /* the latest that it cast and received, if `peer` is set */
     uint32_t followed;             /* the leader that it last heard from and accepted, or 0 */
     uint64_t followed_own_ns;

@@ -17,6 +17,7 @@
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/kafka_names.h"
 #include "sim/scenario/own_names.h"
+#include "sim/scenario/round_trip.h"
 #include "sim/scenario/samples.h"
 #include "sim/scenario/versions.h"
 
@@ -698,6 +699,20 @@ bool scenario_open_file(struct json *json, const char *file, struct error *error
     return ok;
 }
 
+/* Leaves room for a second sync, which may be in progress when a request arrives. */
+static void fit_to_round_trip(struct json *json, uint64_t limit_ns)
+{
+    struct scenario scenario;
+    struct error ignored;
+    if (scenario_build(&scenario, json->file, json->root, &ignored)) {
+        const struct round_trip trip = scenario_round_trip(&scenario);
+        uint64_t needed_ns = add_ns(trip.network_ns, add_ns(trip.sync_ns, trip.sync_ns));
+        if (needed_ns > limit_ns)
+            time_scale_links_and_disks(json, needed_ns, limit_ns);
+    }
+    scenario_close(&scenario);
+}
+
 /* Reads "cluster" alone to find its timeouts. Its errors are reported with the whole scenario. */
 static void scale_to_timeouts(struct json *json)
 {
@@ -706,8 +721,12 @@ static void scale_to_timeouts(struct json *json)
     cJSON *plan = cJSON_CreateObject();
     cJSON_AddItemToObject(plan, "cluster",
                           cJSON_Duplicate(json_member(json->root, "cluster"), true));
-    if (scenario_build(&scenario, json->file, plan, &ignored))
+    if (scenario_build(&scenario, json->file, plan, &ignored)) {
+        const struct raft_backend *library = round_trip_strictest_library(&scenario);
         time_scale_apply(json, scenario_election_max_ns(&scenario));
+        if (library)
+            fit_to_round_trip(json, library->round_trip_max_ns);
+    }
     scenario_close(&scenario);
     cJSON_Delete(plan);
 }

@@ -11,6 +11,8 @@
 
 #define NOTE "The file's times are multiplied by "
 
+enum { MILLION = 1000000 };
+
 static bool is_from_file(const struct json *json, const cJSON *value)
 {
     return json->marks[value->valueint].setting == 0;
@@ -59,7 +61,7 @@ static void raise_max_events(const struct json *json, double factor)
     replace_text(limit, &text);
 }
 
-static void describe_factor(struct json *json, const cJSON *key, double factor)
+static void add_to_description(struct json *json, const cJSON *key, const char *sentence)
 {
     cJSON *description = json_member(json->root, "description");
     if (!description)
@@ -67,8 +69,7 @@ static void describe_factor(struct json *json, const cJSON *key, double factor)
     if (!cJSON_IsString(description))
         return;
     struct text text = {0};
-    text_add(&text, "%s%s" NOTE "%g to suit the election timeout.", description->valuestring,
-             *description->valuestring ? " " : "", factor);
+    text_add(&text, "%s", SENTENCES(description->valuestring, sentence));
     replace_text(description, &text);
 }
 
@@ -81,7 +82,6 @@ const char *time_scale_factor(const char *description)
 
 void time_scale_apply(struct json *json, uint64_t timeout_ns)
 {
-    enum { MILLION = 1000000 };
     cJSON *key = json_member(json->root, TIME_SCALE_KEY);
     uint64_t written_ns;
     if (!cJSON_IsString(key) || !duration_parse(key->valuestring, &written_ns) || written_ns == 0)
@@ -96,7 +96,28 @@ void time_scale_apply(struct json *json, uint64_t timeout_ns)
                 strcmp(part->string, "objectives") != 0)
                 scale_times(json, part, factor);
         raise_max_events(json, factor);
-        describe_factor(json, key, factor);
+        add_to_description(json, key, str(NOTE "%g to suit the election timeout.", factor));
     }
     cJSON_DeleteItemFromObjectCaseSensitive(json->root, TIME_SCALE_KEY);
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): as scale_times
+static void scale_times_at_key(const struct json *json, cJSON *value, const char *key,
+                               double factor)
+{
+    for (cJSON *child = value ? value->child : NULL; child; child = child->next)
+        if (child->string && strcmp(child->string, key) == 0)
+            scale_times(json, child, factor);
+        else
+            scale_times_at_key(json, child, key, factor);
+}
+
+void time_scale_links_and_disks(struct json *json, uint64_t needed_ns, uint64_t limit_ns)
+{
+    uint64_t millionths = (uint64_t)(MILLION * ((double)limit_ns / (double)needed_ns));
+    double factor = (double)round_down(millionths, 2) / MILLION;
+    scale_times_at_key(json, json_member(json->root, "network"), "latency", factor);
+    scale_times_at_key(json, json_member(json->root, "disk"), "fsync", factor);
+    add_to_description(json, json_member(json->root, "cluster"),
+                       "Its links and disks are sped up to suit the library's longest round trip.");
 }

@@ -11,6 +11,9 @@
  * that a scenario saved from the tree is not scaled again. An invalid key is left for the reader to
  * refuse. */
 void time_scale_apply(struct json *json, uint64_t timeout_ns);
+/* Shortens the file's latencies and disk syncs, so that what took `needed_ns` takes at most
+ * `limit_ns`, and says so in the description. Values from --set stay as they are. */
+void time_scale_links_and_disks(struct json *json, uint64_t needed_ns, uint64_t limit_ns);
 /* Returns the factor that time_scale_apply wrote into a description, such as "67", or "". */
 const char *time_scale_factor(const char *description);
 

@@ -10,6 +10,7 @@
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/preset.h"
+#include "sim/scenario/round_trip.h"
 #include "sim/scenario/system_settings.h"
 
 /* Returns the first few names, such as "n1, n2". */
@@ -282,6 +283,14 @@ static const char *describe_simultaneous_start(const struct scenario *scenario)
               "real cluster. Set cluster.backend_jitter to 100ms.");
 }
 
+static const char *describe_unsupported_round_trip(const struct scenario *scenario)
+{
+    return IF(round_trip_is_unsupported(scenario),
+              "%s Here %s, so the library may make no progress.",
+              round_trip_limit_text(round_trip_strictest_library(scenario)),
+              round_trip_text(scenario_round_trip(scenario)));
+}
+
 static const char *describe_sample_columns(const struct scenario *scenario)
 {
     struct strs sentences = {0};
@@ -331,6 +340,7 @@ static const struct note {
     {"topics-not-of-system", describe_unsupported_topics},
     {"newer-preset", describe_newer_preset},
     {"rare-heartbeats", idle_leader_warning},
+    {"unsupported-round-trip", describe_unsupported_round_trip},
     {"starts-in-older-term", describe_start_in_older_term},
     {"not-in-flavor", describe_what_flavor_lacks},
     {"behaviour-not-known", describe_unknown_behaviours},

@@ -39,7 +39,7 @@ class Start(c.Structure):
                 ("learners", c.POINTER(U32)), ("outgoing", c.POINTER(U32)), ("learner_count", U32),
                 ("outgoing_count", U32), ("commit", U64), ("max_entries", U64), ("max_inflight", U64),
                 ("snapshot_every", U64), ("snapshot_keep", U64), ("step_down_on_removal", U32),
-                ("stored", c.c_char_p), ("stored_size", U64), ("machine", U64)]
+                ("stored", c.c_char_p), ("stored_size", U64), ("machine", U64), ("joins_as_learner", U32)]
 
 
 class Input(c.Structure):

@@ -47,6 +47,9 @@ const (
 	// NoSingleNode, in Library.Needs, starts every cluster with at least two voters. The library must
 	// refuse a membership change that would leave only one.
 	NoSingleNode Name = "no_single_node"
+	// JoinRole, in Library.Needs, fills in Call.JoinsAsLearner. A node that is already running when it
+	// is added in the other role is restarted.
+	JoinRole Name = "join_role"
 )
 
 // Call is one input of a node. Times are those of the node's own clock.
@@ -75,11 +78,13 @@ type Call struct {
 	Vote     uint64   `json:"vote"`     // 0: none
 	Snapshot Position `json:"snapshot"` // the snapshot's last entry; zero if there is no snapshot
 	Log      []Entry  `json:"log"`      // the entries after the snapshot
-	Commit   uint64   `json:"commit"`   // the commit index stored with Answer.SaveCommit, but at least Snapshot.Index
+	Commit   uint64   `json:"commit"`   // the commit index stored with Answer.SaveCommit or SyncCommit, but at least Snapshot.Index
 	// The members as of the snapshot; without one, those of the scenario.
 	Voters   []uint64 `json:"voters"`
 	Learners []uint64 `json:"learners"`
 	Outgoing []uint64 `json:"outgoing"` // in a joint configuration, the old voters
+	// JoinsAsLearner is set if the node joins the cluster as a learner, or did so. It needs JoinRole.
+	JoinsAsLearner bool `json:"joins_as_learner"`
 
 	// A Start call also has the scenario's settings.
 	ElectionMin   time.Duration `json:"election_min"`
@@ -125,6 +130,9 @@ type Answer struct {
 	// SaveCommit stores the commit index. It starts no write of its own: the index becomes durable
 	// with the next Save or Append, which may be in this same answer.
 	SaveCommit uint64 `json:"save_commit,omitempty"`
+	// SyncCommit is like SaveCommit, but starts a write, for which no message waits. Use it, and not
+	// Save, if the library syncs when only its commit index has changed.
+	SyncCommit uint64 `json:"sync_commit,omitempty"`
 
 	// The remaining fields are the node's state. Set all of them in every step.
 	Role       Role          `json:"role"`
@@ -175,7 +183,7 @@ type Message struct {
 	Term        uint64 `json:"term"`
 	Index       uint64 `json:"index,omitempty"`
 	Reject      bool   `json:"reject,omitempty"`
-	AfterAppend bool   `json:"after_append,omitempty"` // send only when all earlier writes are durable
+	AfterAppend bool   `json:"after_append,omitempty"` // send only when all entries appended so far are durable
 	Entries     int    `json:"entries,omitempty"`      // number of entries in Body; only for display
 	Body        any    `json:"body,omitempty"`         // arrives as JSON in Call.Body
 }

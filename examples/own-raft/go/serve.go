@@ -36,6 +36,9 @@ type Library struct {
 	ElectionMin time.Duration `json:"election_min,omitempty"`
 	ElectionMax time.Duration `json:"election_max,omitempty"`
 	Heartbeat   time.Duration `json:"heartbeat,omitempty"`
+	// RoundTripMax is the longest that a reply may take, including the receiver's disk sync, before the
+	// library gives up on the request. `raftsim test library` keeps within it. 0 means no limit.
+	RoundTripMax time.Duration `json:"round_trip_max,omitempty"`
 	// OneNode gives each node a process of its own, which a crash kills.
 	OneNode bool `json:"one_node,omitempty"`
 	// Open creates a node from a Start call, at first and after each crash. The node's first Step gets

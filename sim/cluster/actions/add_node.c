@@ -24,10 +24,15 @@ static const struct field fields[] = {
     {0},
 };
 
+static bool joins_as_learner(const struct deed *deed)
+{
+    return ((const struct add *)deed->params)->as == AS_LEARNER;
+}
+
 /* One after the other, for a leader takes one change at a time. */
 static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
 {
-    bool learns = ((const struct add *)deed->params)->as == AS_LEARNER;
+    bool learns = joins_as_learner(deed);
     const struct raft_members *now = &world->state.members;
     const struct raft_set *there = learns ? &now->learners : &now->voters;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
@@ -72,6 +77,9 @@ static void begin(struct world *world, struct deed *deed)
 {
     struct raft_set asked = {{0}};
     resolve_asked(world, deed, &asked);
+    for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));)
+        if (node_waits_to_be_added(world, id) && !members_have(&world->state.members, id))
+            world->nodes[id].joins_as_learner = joins_as_learner(deed);
     deed_each(world, deed, members_start);
     ask_first(world, deed, &asked);
     deed_wake_at(world, deed, world->state.now_ns);

@@ -6,6 +6,7 @@
 #include "sim/base/str.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
+#include "sim/scenario/round_trip.h"
 
 /* How many of the largest election timeouts nobody may serve while progress is owed. A term fails
  * by a split vote with some probability p; so many in a row must be out of the question. When
@@ -459,6 +460,8 @@ static const char *timing_objection(const struct cluster_state *cluster,
                                     const struct raft_set *core, const struct raft_set *all,
                                     struct timing timing)
 {
+    if (round_trip_is_unsupported(cluster->scenario))
+        return ROUND_TRIP_UNSUPPORTED;
     if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
         return queueing_ns(cluster, all) * 2 > timing.trip_ns
                    ? "links among the voters have too little bandwidth for worst-case traffic"

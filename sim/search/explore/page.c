@@ -3,8 +3,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "sim/backends/backend.h"
 #include "sim/base/object.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/round_trip.h"
 #include "sim/show/document.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
@@ -236,6 +238,14 @@ static const char *outlook_words(const struct explore *explore)
                str_count(round_down(independent / 3, 2)));
 }
 
+/* A user's scenario keeps its own links and disks, and gets a note if they are too slow. */
+static const char *round_trip_words(const struct explore_report *report)
+{
+    const char *name = report->scenario ? NULL : report->explore->swarm.backend;
+    const char *limit = name ? round_trip_limit_text(backend_find(name)) : "";
+    return IF(*limit, "%s Apart from faults, the random clusters keep within that.", limit);
+}
+
 void explore_page(const struct explore_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
@@ -244,6 +254,7 @@ void explore_page(const struct explore_report *report, FILE *out)
     head_print(&(struct head){.judgement = explore_judgement(report), .ran = subject}, &doc);
     if (report->scenario)
         DOC_SAY(&doc, settings_caveat(report->scenario));
+    DOC_SAY(&doc, round_trip_words(report));
     print_found(report, &doc);
     if (!report->explore->name) { /* else one schedule is shown again */
         print_coverage(report->explore, &doc);

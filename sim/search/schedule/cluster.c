@@ -172,7 +172,8 @@ uint64_t swarm_latency_ns(const struct scenario *cluster)
 }
 
 /* The longest latency and write. A round trip and a write then take at most 3/4 of what liveness
- * allows, and a leader hears from its quorum in time. Connections have timeouts of their own. */
+ * allows, and of the round trip that a library declares. A leader hears from its quorum in time.
+ * Connections have timeouts of their own. */
 static uint64_t slow_of(const struct scenario *cluster)
 {
     const struct raft_options *options = &cluster->nodes[1].options;
@@ -187,6 +188,8 @@ static uint64_t slow_of(const struct scenario *cluster)
      * is always its maximum, so candidates with slower votes can tie for ever. */
     if (scenario_is_kraft(cluster) && !options->pre_vote)
         slow_ns = min_u64(slow_ns, 100 * NS_PER_MS / 4);
+    if (cluster->nodes[1].backend.round_trip_max_ns)
+        slow_ns = min_u64(slow_ns, cluster->nodes[1].backend.round_trip_max_ns / 4);
     return cluster->tcp ? min_u64(slow_ns, 200 * NS_PER_MS) : slow_ns;
 }
 

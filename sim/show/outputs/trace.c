@@ -2,6 +2,7 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/user_log.h"
+#include "sim/observe/judge/holdup.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/show/output.h"
 
@@ -99,11 +100,12 @@ static const char *detail_key(enum record_detail detail)
     return NULL;
 }
 
-static void put_detail(struct line *line, enum record_detail detail, const struct record *record)
+static void put_detail(struct line *line, const struct scenario *scenario,
+                       enum record_detail detail, const struct record *record)
 {
     const char *key = detail_key(detail);
     if (detail == DETAIL_MESSAGE || detail == DETAIL_LOSS || detail == DETAIL_STALL) {
-        field_text(line, "kind", raft_message_name(record->message));
+        field_text(line, "kind", message_name_in(scenario, record->message));
         field_switch(line, "reject", record->reject);
     }
     if (key)
@@ -216,7 +218,7 @@ static void write_record(const struct cluster_state *cluster, const struct recor
         field_number(&line, info->index, record->index);
     if (*info->value)
         field_number(&line, info->value, record->value);
-    put_detail(&line, info->detail, record);
+    put_detail(&line, scenario, info->detail, record);
     if (record->kind == RECORD_USER_LOG)
         put_user_line(&line, user_log_line(cluster, record->value)->text);
     if (record->kind == RECORD_PARTITION_CHANGED)

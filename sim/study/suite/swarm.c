@@ -27,18 +27,29 @@ static const struct raft_backend *suite_user_library(const struct settings *sett
     return name ? library_find(name) : NULL;
 }
 
-/* Gives the scenario a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
-static void add_description(cJSON *plan, uint64_t seed)
+/* Returns the keys of a JSON object as in "nodes: 3, raft: {preset: paper}". */
+static const char *keys_text(const cJSON *object)
 {
     struct text text = {0};
-    char *cluster = cJSON_PrintUnformatted(json_member(plan, "cluster"));
-    text_add(&text, "Schedule %" PRIu64 ": ", seed);
-    for (const char *at = cluster + 1; at[1]; at++) {
+    char *json = cJSON_PrintUnformatted(object);
+    for (const char *at = json + 1; at[1]; at++) {
         text_bytes(&text, at, *at != '"');
         text_bytes(&text, " ", *at == ',' || *at == ':');
     }
-    ADD_KEYS(plan, KEY("description", str_take(&text)));
-    free(cluster);
+    free(json);
+    return str_take(&text);
+}
+
+/* Describes the cluster, and each restart that changes a node's options. */
+static void add_description(cJSON *plan, uint64_t seed)
+{
+    struct strs parts =
+        STRS(str("Schedule %" PRIu64 ": %s", seed, keys_text(json_member(plan, "cluster"))));
+    const cJSON *item;
+    cJSON_ArrayForEach(item, json_member(plan, "timeline")) if (json_member(item, "set")) strs_add(
+        &parts, str("at %s, %s restarts with %s", json_member(item, "at")->valuestring,
+                    json_member(item, "node")->valuestring, keys_text(json_member(item, "set"))));
+    ADD_KEYS(plan, KEY("description", strs_join(parts, "; ")));
 }
 
 /* Returns the JSON of this seed's random scenario, or NULL. A `brief` scenario ends soon after its

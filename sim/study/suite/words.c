@@ -160,26 +160,32 @@ static const char *scale_factor(const struct suite_case *one)
 
 static const char *describe_scaled_by(const struct suite *suite, const char *factor)
 {
-    uint64_t count = 0, trip_ns = 0, sync_ns = 0;
-    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++) {
-        if (strcmp(scale_factor(one), factor) != 0)
-            continue;
-        count++;
-        trip_ns = max_u64(trip_ns, 2 * swarm_latency_ns(&one->scenario));
-        sync_ns = max_u64(sync_ns, distribution_high(&one->scenario.fsync));
-    }
-    return str("The times of %s were multiplied by %s to suit the election timeout. A round trip "
-               "takes up to %s there, and a disk sync up to %s.",
-               str_counted(count, "scenario"), factor, str_span(trip_ns), str_span(sync_ns));
+    uint64_t count = 0;
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+        count += strcmp(scale_factor(one), factor) == 0;
+    return str("The times of %s were multiplied by %s to suit the election timeout.",
+               str_counted(count, "scenario"), factor);
 }
 
+/* Gives the factors, the round trips that libraries declare, and the times that all runs had. */
 static const char *describe_scaling(const struct suite *suite)
 {
-    struct strs factors = {0}, sentences = {0};
-    for (uint32_t i = 0; i < suite->count; i++)
-        strs_add_once(&factors, scale_factor(&suite->cases[i]));
+    struct strs factors = {0}, limits = {0}, sentences = {0};
+    struct round_trip longest = {0};
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++) {
+        if (one->refusal)
+            continue;
+        strs_add_once(&factors, scale_factor(one));
+        if (!round_trip_is_unsupported(&one->scenario)) /* else its note names the limit */
+            strs_add_once(&limits,
+                          round_trip_limit_text(round_trip_strictest_library(&one->scenario)));
+        longest = round_trip_max(longest, one->round_trip);
+    }
     for (size_t i = 0; i < factors.count; i++)
         strs_add(&sentences, describe_scaled_by(suite, factors.items[i]));
+    strs_add(&sentences, strs_join(limits, " "));
+    if (sentences.count && (longest.network_ns || longest.sync_ns))
+        strs_add(&sentences, str("Apart from faults, %s in this test.", round_trip_text(longest)));
     return strs_join(sentences, " ");
 }
 

@@ -41,10 +41,15 @@ impl sys::Library {
             needs: ((N::NEEDS_TCP as u32) << sys::TCP)
                 | ((N::WAITS_FOR_DISK as u32) << sys::WAIT_FOR_DISK)
                 | ((N::NO_LEARNERS as u32) << sys::NO_LEARNERS)
-                | ((N::NO_SINGLE_NODE as u32) << sys::NO_SINGLE_NODE),
+                | ((N::NO_SINGLE_NODE as u32) << sys::NO_SINGLE_NODE)
+                | ((N::NEEDS_JOIN_ROLE as u32) << sys::JOIN_ROLE),
             election_min_ns: election_min.as_nanos() as u64,
             election_max_ns: election_max.as_nanos() as u64,
             heartbeat_ns: heartbeat.as_nanos() as u64,
+            round_trip_max_ns: match N::ROUND_TRIP_MAX {
+                Some(longest) => longest.as_nanos() as u64,
+                None => 0,
+            },
         }
     }
 }
@@ -143,6 +148,7 @@ unsafe fn read_start(raw: &sys::Start) -> Start {
         voters: slice(raw.voters, raw.voter_count).into(),
         learners: slice(raw.learners, raw.learner_count).into(),
         outgoing: slice(raw.outgoing, raw.outgoing_count).into(),
+        joins_as_learner: raw.joins_as_learner != 0,
         pre_vote: raw.pre_vote != 0,
         check_quorum: raw.check_quorum != 0,
         step_down_on_removal: raw.step_down_on_removal != 0,

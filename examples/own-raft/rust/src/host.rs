@@ -40,6 +40,12 @@ impl Host {
         unsafe { (self.calls.save_commit)(self.sim, index) }
     }
 
+    /// Like [`save_commit`](Self::save_commit), but starts a write, for which no message waits. Use
+    /// it, and not `save`, if the library syncs when only its commit index has changed.
+    pub fn sync_commit(&self, index: u64) {
+        unsafe { (self.calls.sync_commit)(self.sim, index) }
+    }
+
     /// Replaces the log from index `from` on. The node receives
     /// [`Input::Stored`](crate::Input::Stored) when the entries are durable.
     pub fn append(&self, from: u64, entries: &[Entry]) {

@@ -53,9 +53,17 @@ pub trait Node: Sized {
     /// change that would leave only one.
     const NO_SINGLE_NODE: bool = false;
 
+    /// Set this to use [`Start::joins_as_learner`]. A node that is already running when it is added
+    /// in the other role is then restarted.
+    const NEEDS_JOIN_ROLE: bool = false;
+
     /// Set this if the library's timeouts are fixed in its code. They replace the scenario's timers,
     /// also in [`Start`], and `raftsim test` scales its suite to them.
     const TIMEOUTS: Option<Timeouts> = None;
+
+    /// Set this if the library gives up on a request whose reply takes longer, including the
+    /// receiver's disk sync. `raftsim test library` keeps links and disks fast enough.
+    const ROUND_TRIP_MAX: Option<std::time::Duration> = None;
 
     /// Starts the process from what its disk holds.
     fn open(host: &Host, start: Start) -> Self;

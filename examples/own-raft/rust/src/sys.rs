@@ -2,7 +2,7 @@
 
 use std::ffi::{c_char, c_void};
 
-pub const VERSION: u32 = 7;
+pub const VERSION: u32 = 8;
 
 pub const COMMAND: u32 = 0;
 pub const EMPTY: u32 = 1;
@@ -27,6 +27,7 @@ pub const TCP: u32 = 0;
 pub const WAIT_FOR_DISK: u32 = 1;
 pub const NO_LEARNERS: u32 = 2;
 pub const NO_SINGLE_NODE: u32 = 3;
+pub const JOIN_ROLE: u32 = 4;
 
 pub type Sim = *mut c_void;
 
@@ -72,6 +73,7 @@ pub struct Host {
     pub apply: unsafe extern "C" fn(Sim, u64, u64),
     pub log: unsafe extern "C" fn(Sim, *const c_char),
     pub store: unsafe extern "C" fn(Sim, *const u8, u64),
+    pub sync_commit: unsafe extern "C" fn(Sim, u64),
 }
 
 #[repr(C)]
@@ -106,6 +108,7 @@ pub struct Start {
     pub stored: *const u8,
     pub stored_size: u64,
     pub machine: u64,
+    pub joins_as_learner: u32,
 }
 
 #[repr(C)]
@@ -149,6 +152,7 @@ pub struct Library {
     pub(crate) election_min_ns: u64,
     pub(crate) election_max_ns: u64,
     pub(crate) heartbeat_ns: u64,
+    pub(crate) round_trip_max_ns: u64,
 }
 
 // SAFETY: `name` points to a static string, and no field is ever written.
@@ -182,12 +186,12 @@ mod tests {
             layout!(Message, "raftsim_message", body),
             layout!(Change, "raftsim_change", node),
             layout!(Entry, "raftsim_entry", data),
-            layout!(Host, "raftsim_host", store),
-            layout!(Start, "raftsim_start", machine),
+            layout!(Host, "raftsim_host", sync_commit),
+            layout!(Start, "raftsim_start", joins_as_learner),
             layout!(Input, "raftsim_input", change_count),
             layout!(Progress, "raftsim_progress", next),
             layout!(State, "raftsim_state", voter_count),
-            layout!(Library, "raftsim_library", heartbeat_ns),
+            layout!(Library, "raftsim_library", round_trip_max_ns),
         ];
         let numbers = [
             ("RAFTSIM_NODE_VERSION", VERSION as usize),
@@ -197,6 +201,7 @@ mod tests {
             ("RAFTSIM_WAIT_FOR_DISK", WAIT_FOR_DISK as usize),
             ("RAFTSIM_NO_LEARNERS", NO_LEARNERS as usize),
             ("RAFTSIM_NO_SINGLE_NODE", NO_SINGLE_NODE as usize),
+            ("RAFTSIM_JOIN_ROLE", JOIN_ROLE as usize),
             ("RAFTSIM_JOINT_CHANGE", JOINT_CHANGE as usize),
             ("RAFTSIM_JOINT_CHANGE", Ability::JointChange as usize),
             ("RAFTSIM_APPEND_LIMITS", Ability::AppendLimits as usize),

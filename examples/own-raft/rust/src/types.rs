@@ -121,8 +121,8 @@ pub struct Start {
     pub stored: Vec<u8>,
     pub term: u64,
     pub vote: u32,
-    /// The commit index that [`Host::save_commit`](crate::Host::save_commit) last made durable, but
-    /// at least `snapshot_index`.
+    /// The last commit index that became durable, but at least `snapshot_index`. See
+    /// [`Host::save_commit`](crate::Host::save_commit).
     pub commit: u64,
     /// Index and term of the last entry in the snapshot; 0 if there is no snapshot.
     pub snapshot_index: u64,
@@ -134,6 +134,9 @@ pub struct Start {
     pub learners: Vec<u32>,
     /// In a joint configuration, the old voters.
     pub outgoing: Vec<u32>,
+    /// The node joins the cluster as a learner, or did so. This needs
+    /// [`Node::NEEDS_JOIN_ROLE`](crate::Node::NEEDS_JOIN_ROLE).
+    pub joins_as_learner: bool,
     pub pre_vote: bool,
     pub check_quorum: bool,
     pub step_down_on_removal: bool,

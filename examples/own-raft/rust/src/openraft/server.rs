@@ -108,6 +108,8 @@ impl<A: Application> Node for Server<A> {
         election_max: Duration::from_millis(Self::LEASE_MS + A::ELECTION_TIMEOUT_MS.end),
         heartbeat: Duration::from_millis(A::HEARTBEAT_INTERVAL_MS),
     });
+    /// openraft gives up on an append after one heartbeat interval.
+    const ROUND_TRIP_MAX: Option<Duration> = Some(Duration::from_millis(A::HEARTBEAT_INTERVAL_MS));
 
     fn open(host: &Host, start: Start) -> Self {
         let (id, now_ns, config) = (start.id, start.now_ns, Self::config(&start));
