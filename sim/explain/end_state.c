@@ -370,7 +370,7 @@ static const char *commit_text(const struct standstill *standstill, uint32_t lea
 {
     return SENTENCES(acknowledgements_text(standstill, leader),
                      str("Apart from faults, %s.",
-                         round_trip_text(scenario_round_trip(standstill->run->scenario))));
+                         round_trip_and_sync_text(scenario_round_trip(standstill->run->scenario))));
 }
 
 static const char *state_text(const struct standstill *standstill, uint32_t id, bool with_voters)

@@ -7,8 +7,8 @@ struct round_trip scenario_round_trip(const struct scenario *scenario)
     uint64_t latency_ns = 0;
     for (uint32_t i = 0; i < scenario->class_count; i++)
         latency_ns = max_u64(latency_ns, distribution_high(&scenario->classes[i].latency));
-    uint64_t one_way_ns = add_ns(latency_ns, distribution_high(&scenario->step_time));
-    return (struct round_trip){add_ns(one_way_ns, one_way_ns), distribution_high(&scenario->fsync)};
+    uint64_t one_way_ns = min_u64(latency_ns + distribution_high(&scenario->step_time), NS_MAX / 2);
+    return (struct round_trip){2 * one_way_ns, distribution_high(&scenario->fsync)};
 }
 
 struct round_trip round_trip_max(struct round_trip a, struct round_trip b)
@@ -16,7 +16,7 @@ struct round_trip round_trip_max(struct round_trip a, struct round_trip b)
     return (struct round_trip){max_u64(a.network_ns, b.network_ns), max_u64(a.sync_ns, b.sync_ns)};
 }
 
-const char *round_trip_text(struct round_trip trip)
+const char *round_trip_and_sync_text(struct round_trip trip)
 {
     return str("a round trip takes up to %s, and a disk sync up to %s", str_span(trip.network_ns),
                str_span(trip.sync_ns));
@@ -40,7 +40,7 @@ bool round_trip_is_unsupported(const struct scenario *scenario)
     if (!library)
         return false;
     const struct round_trip trip = scenario_round_trip(scenario);
-    return add_ns(trip.network_ns, trip.sync_ns) > library->round_trip_max_ns;
+    return trip.network_ns + trip.sync_ns > library->round_trip_max_ns;
 }
 
 const char *round_trip_limit_text(const struct raft_backend *library)

@@ -16,7 +16,7 @@ struct round_trip scenario_round_trip(const struct scenario *scenario);
 /* Returns the longer of each time. */
 struct round_trip round_trip_max(struct round_trip a, struct round_trip b);
 /* Returns "a round trip takes up to 30 ms, and a disk sync up to 4 ms". */
-const char *round_trip_text(struct round_trip trip);
+const char *round_trip_and_sync_text(struct round_trip trip);
 
 /* Returns the library that declares the shortest round trip, or NULL if none declares one. */
 const struct raft_backend *round_trip_strictest_library(const struct scenario *scenario);

@@ -288,7 +288,7 @@ static const char *describe_unsupported_round_trip(const struct scenario *scenar
     return IF(round_trip_is_unsupported(scenario),
               "%s Here %s, so the library may make no progress.",
               round_trip_limit_text(round_trip_strictest_library(scenario)),
-              round_trip_text(scenario_round_trip(scenario)));
+              round_trip_and_sync_text(scenario_round_trip(scenario)));
 }
 
 static const char *describe_sample_columns(const struct scenario *scenario)

@@ -185,7 +185,8 @@ static const char *describe_scaling(const struct suite *suite)
         strs_add(&sentences, describe_scaled_by(suite, factors.items[i]));
     strs_add(&sentences, strs_join(limits, " "));
     if (sentences.count && (longest.network_ns || longest.sync_ns))
-        strs_add(&sentences, str("Apart from faults, %s in this test.", round_trip_text(longest)));
+        strs_add(&sentences,
+                 str("Apart from faults, %s in this test.", round_trip_and_sync_text(longest)));
     return strs_join(sentences, " ");
 }
 

@@ -426,7 +426,7 @@ cJSON *page_data_json(const struct page_source *source)
     add_broken_rule(source, tree);
     picture_add_names(tree);
     cJSON_ReplaceItemInArray(
-        json_member(tree, "messages"), RAFT_MSG_PROPOSE,
+        cJSON_GetObjectItem(tree, "messages"), RAFT_MSG_PROPOSE,
         cJSON_CreateString(message_name_in(source->report->run->scenario, RAFT_MSG_PROPOSE)));
     add_nodes_json(source, tree);
     add_faults_json(source, tree);
