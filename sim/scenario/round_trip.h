@@ -10,12 +10,13 @@
 struct round_trip {
     uint64_t network_ns; /* the slowest link there and back, and a step at each end */
     uint64_t sync_ns;    /* the slowest disk sync */
+    uint64_t total_ns;   /* both, within one scenario: what a library's limit applies to */
 };
 
 struct round_trip scenario_round_trip(const struct scenario *scenario);
 /* Returns the longer of each time. */
 struct round_trip round_trip_max(struct round_trip a, struct round_trip b);
-/* Returns "a round trip takes up to 30 ms, and a disk sync up to 4 ms". */
+/* Returns "a round trip takes up to 30 ms, and a disk sync up to 4 ms". Omits instant syncs. */
 const char *round_trip_and_sync_text(struct round_trip trip);
 
 /* Returns the library that declares the shortest round trip, or NULL if none declares one. */

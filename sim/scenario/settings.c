@@ -706,7 +706,7 @@ static void fit_to_round_trip(struct json *json, uint64_t limit_ns)
     struct error ignored;
     if (scenario_build(&scenario, json->file, json->root, &ignored)) {
         const struct round_trip trip = scenario_round_trip(&scenario);
-        uint64_t needed_ns = trip.network_ns + 2 * trip.sync_ns;
+        uint64_t needed_ns = trip.total_ns + trip.sync_ns;
         if (needed_ns > limit_ns)
             time_scale_links_and_disks(json, needed_ns, limit_ns);
     }

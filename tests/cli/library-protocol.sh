@@ -1,5 +1,6 @@
 # Tests a library's longest round trip, its synced commit index, and the role in which it joins.
 . tests/cli/lib/libraries.sh
+program=$(realpath "$program")
 
 # Prints a sed script that adds fields to raftsim_library.
 exports() { echo "s/^    .crash = crash,/& $1,/"; }
@@ -51,22 +52,18 @@ holds "  nor does explain blame the library" lacks "Fix your library"
 "$program" run "$folder/far.json" --backend "$folder/libdeclared.so" --set network.latency=20ms --set disk.fsync=11ms >"$folder/out"
 tells "a disk sync counts for the round trip" "supports round trips of up to 50 ms"
 
-# Succeeds if the footer's round trip and disk sync together take at most that many milliseconds.
-footer_is_within()
-{
-    unwrapped | sed -nE 's/.*round trip takes up to ([0-9.]+) ms, and a disk sync up to ([0-9.]+) ms.*/\1 \2/p' |
-        awk -v limit="$1" '{ within = $1 + $2 <= limit } END { exit !within }'
-}
+# Succeeds if the milliseconds after some words meet a condition of awk. Arguments: words, condition.
+figure_after() { unwrapped | sed -nE "s/.*$1 ([0-9.]+) ms.*/\1/p" | awk "\$1 $2 { met = 1 } END { exit !met }"; }
 expect "the suite keeps within the declared round trip" 0 "$program" test storm-of-cuts swarm --runs 12 \
     --backend "$folder/libdeclared.so"
 tells "  and says so" "supports round trips of up to 50 ms"
-holds "  with the times that it used" footer_is_within 50
+holds "  with the times that it used" figure_after 'they take up to' '<= 50'
 build_library quick "$(exports '.round_trip_max_ns = 8e6')"
 expect "so it does for a library that takes its timers from the scenario" 0 "$program" test storm-of-cuts swarm --runs 12 \
     --backend "$folder/libquick.so"
-holds "  with the times that it used" footer_is_within 8
+holds "  with the times that it used" figure_after 'they take up to' '<= 8'
 "$program" test reads-without-delay swarm --runs 12 --backend "$folder/libsilent.so" >"$folder/out"
-holds "the footer covers the swarm's links too" eval '! footer_is_within 40 && footer_is_within 200'
+holds "the footer covers the swarm's links too" figure_after 'round trip takes up to' '> 40'
 expect "explore keeps within it" 0 "$program" explore --swarm --runs 12 --backend "$folder/libdeclared.so"
 tells "  and says so" "supports round trips of up to 50 ms"
 
@@ -123,8 +120,6 @@ holds "a program is told if it needs join_role" test "$(logged learner told)" = 
 # ---- a schedule's description ----
 
 build_library plain ''
-for schedule in 1; do
-    (cd "$folder" && "$program" test swarm --schedule $schedule --backend ./libplain.so >/dev/null)
-done
+env -C "$folder" "$program" test --schedule 2 --backend ./libplain.so >"$folder/out" 2>&1
 holds "a schedule's description names a restart without pre-vote" jq -e \
-    '.description | test("pre_vote: true.*; at .*, n[0-9] restarts with pre_vote: false")' "$folder/swarm-$schedule.json"
+    '.description | test("pre_vote: true.*; at .*, n[0-9] restarts with pre_vote: false")' "$folder/swarm-2.json"

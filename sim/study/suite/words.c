@@ -176,17 +176,18 @@ static const char *describe_scaling(const struct suite *suite)
         if (one->refusal)
             continue;
         strs_add_once(&factors, scale_factor(one));
-        if (!round_trip_is_unsupported(&one->scenario)) /* else its note names the limit */
-            strs_add_once(&limits,
-                          round_trip_limit_text(round_trip_strictest_library(&one->scenario)));
+        strs_add_once(&limits, round_trip_limit_text(round_trip_strictest_library(&one->scenario)));
         longest = round_trip_max(longest, one->round_trip);
     }
     for (size_t i = 0; i < factors.count; i++)
         strs_add(&sentences, describe_scaled_by(suite, factors.items[i]));
     strs_add(&sentences, strs_join(limits, " "));
-    if (sentences.count && (longest.network_ns || longest.sync_ns))
+    if (limits.count && longest.total_ns)
+        strs_add(&sentences, str("Apart from faults, they take up to %s in this test.",
+                                 str_span(longest.total_ns)));
+    else if (factors.count && longest.total_ns)
         strs_add(&sentences,
-                 str("Apart from faults, %s in this test.", round_trip_and_sync_text(longest)));
+                 str("In this test, apart from faults, %s.", round_trip_and_sync_text(longest)));
     return strs_join(sentences, " ");
 }
 
