@@ -5,7 +5,7 @@ commands := run explain plot sweep test
 
 # sim/wasi/ replaces the files in `replaced`. The playground does not offer the features in `left_out`.
 replaced := $(addprefix sim/,base/workers.c base/system.c backends/library.c backends/guard.c show/gnuplot/process.c)
-left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress surroundings) \
+left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress stack_traces surroundings) \
             $(patsubst %,sim/%/%,diagnose search/explore study/matrix study/report study/tune) \
             sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c
 sources  := $(filter-out $(replaced) $(left_out),$(sort $(shell find raft sim -name '*.c'))) sim/logs/stamp.c \

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "sim/backends/guard.h"
+#include "sim/backends/stack_traces.h"
 #include "sim/base/base.h"
 #include "sim/base/system.h"
 
@@ -27,6 +28,7 @@ enum request { KILL, SEND_TAIL, SEND_TAIL_AFTER_EXIT };
 struct supervisor {
     pid_t program; /* 0 once the program has exited */
     int errors;    /* pipe from the program's standard error; -1 once closed */
+    struct stderr_filter filter;
     size_t size;
     char tail[TAIL_SIZE]; /* the end of standard error, terminated by NUL */
 };
@@ -56,8 +58,7 @@ static void forward_stderr(struct supervisor *supervisor)
         return;
     }
     append_to_stderr_tail(supervisor, bytes, (size_t)size);
-    for (ssize_t done = 0, sent = 1; done < size && sent > 0; done += sent)
-        sent = write(STDERR_FILENO, bytes + done, (size_t)(size - done));
+    stderr_filter_add(&supervisor->filter, bytes, (size_t)size);
 }
 
 /* Waits up to GRACE_MS for the program to exit, and forwards its standard error meanwhile. */
@@ -80,7 +81,10 @@ _Noreturn static void run_supervisor(int control_socket, struct supervisor *supe
     for (;;) {
         struct pollfd ready[] = {{control_socket, POLLIN, 0}, {supervisor->errors, POLLIN, 0}};
         char request;
-        poll(ready, countof(ready), -1);
+        /* A program that lives on after a trace has only logged it. */
+        bool may_live_on = supervisor->filter.held.count > 0 && supervisor->errors >= 0;
+        if (poll(ready, countof(ready), may_live_on ? GRACE_MS : -1) == 0)
+            stderr_filter_flush(&supervisor->filter);
         if (!ready[0].revents) {
             forward_stderr(supervisor);
             continue;
@@ -89,6 +93,10 @@ _Noreturn static void run_supervisor(int control_socket, struct supervisor *supe
         if (closed || request == SEND_TAIL_AFTER_EXIT)
             await_exit(supervisor);
         forward_stderr(supervisor);
+        if (closed || request == KILL)
+            stderr_filter_flush(&supervisor->filter);
+        else
+            stderr_filter_end_trace(&supervisor->filter);
         if (closed || request == KILL ||
             write(control_socket, supervisor->tail, TAIL_SIZE) != TAIL_SIZE)
             system_kill_session_and_exit();
@@ -114,7 +122,8 @@ _Noreturn static void exec_program(const char *file, const int ends[3])
 /* Starts the user's program, and turns this process into its supervisor. Both run in a new session,
  * so that Ctrl-C reaches only raftsim. `control_socket` carries raftsim's requests to the
  * supervisor. `ends` become the program's standard input and output. */
-_Noreturn static void start_supervisor(const char *file, int control_socket, const int ends[2])
+_Noreturn static void start_supervisor(const char *file, int control_socket, const int ends[2],
+                                       struct stack_traces *traces)
 {
     int errors[2];
     system_start_session_as_reaper();
@@ -127,11 +136,14 @@ _Noreturn static void start_supervisor(const char *file, int control_socket, con
     dup2(errors[0], STDOUT_FILENO);
     system_close_fds_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_IGN);
-    run_supervisor(STDIN_FILENO, &(struct supervisor){.program = program, .errors = STDOUT_FILENO});
+    run_supervisor(
+        STDIN_FILENO,
+        &(struct supervisor){.program = program, .errors = STDOUT_FILENO, .filter.traces = traces});
 }
 
 bool child_start(struct child *child, const char *file)
 {
+    struct stack_traces *traces = guard_stack_traces(guard_of_process());
     int in[2] = {-1, -1}, out[2] = {-1, -1}, control_socket[2] = {-1, -1};
     bool ok =
         pipe(in) == 0 && pipe(out) == 0 && socketpair(AF_UNIX, SOCK_STREAM, 0, control_socket) == 0;
@@ -140,7 +152,7 @@ bool child_start(struct child *child, const char *file)
         close(control_socket[1]);
         close(in[1]);
         close(out[0]);
-        start_supervisor(file, control_socket[0], (const int[]){in[0], out[1]});
+        start_supervisor(file, control_socket[0], (const int[]){in[0], out[1]}, traces);
     }
     int error = errno;
     close(in[0]);

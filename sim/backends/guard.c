@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "sim/backends/numbers.h"
+#include "sim/backends/stack_traces.h"
 #include "sim/backends/surroundings.h"
 #include "sim/base/base.h"
 #include "sim/base/system.h"
@@ -64,6 +65,7 @@ struct guard {
     /* Shared by all processes. Set once user code has crashed or changed a process; from then on,
      * every run is first tried in a forked child. */
     atomic_bool *any_ended;
+    struct stack_traces *traces;
     bool skipped_trial; /* the latest run was not first tried in a forked child */
     /* `in_child` is true in the forked child that does a trial run. If `checks_each_call` is set,
      * the child compares the process-wide state with `around` after each call. */
@@ -169,6 +171,8 @@ static void on_process_exit(void)
         guard->kept = kept->next;
         kept->close(kept);
     }
+    if (guard->root == getpid())
+        stack_traces_print_counts(guard->traces);
     setitimer(ITIMER_REAL, &(struct itimerval){.it_value = {0}}, NULL);
     char *stack = (char *)guard - STACK_SIZE;
     sigaltstack(&(stack_t){.ss_flags = SS_DISABLE}, NULL);
@@ -194,6 +198,7 @@ static struct guard *create_guard(void)
     guard->any_ended = mmap(NULL, sizeof *guard->any_ended, PROT_READ | PROT_WRITE,
                             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     must(guard->any_ended != MAP_FAILED);
+    guard->traces = stack_traces_new();
     return guard;
 }
 
@@ -230,6 +235,11 @@ struct guard *guard_of_process(void)
 struct node_numbers *guard_machines(struct guard *guard)
 {
     return &guard->machines;
+}
+
+struct stack_traces *guard_stack_traces(struct guard *guard)
+{
+    return guard->traces;
 }
 
 /* Returns why the call into user code was aborted, such as "called exit()". The text is stored in

@@ -53,6 +53,8 @@ void guard_add_resource(struct process_resource *kept);
 struct process_resource *guard_resources(void);
 /* Returns the numbers that name the nodes of all clusters in this process (numbers.h). */
 struct node_numbers *guard_machines(struct guard *guard);
+/* Returns the counts of stack traces that all processes share. */
+struct stack_traces *guard_stack_traces(struct guard *guard);
 /* Use this instead of fork() in raftsim's own code. During a guarded call, a plain fork() would be
  * reported as a bug in the user's library. */
 pid_t guard_fork(void);

@@ -23,6 +23,7 @@ static void store_payload(struct library_log *log, uint64_t id, const void *data
     map_put(&log->payload_at, id, 0, log->payload_count);
     struct payload *payload = &log->payloads[log->payload_count++];
     *payload = (struct payload){size, allocate((size_t)size + 1, 1)};
+    log->payload_bytes += size;
     if (size > 0)
         memcpy(payload->data, data, size);
 }
@@ -38,7 +39,7 @@ static void clear_payloads(struct library_log *log)
 {
     for (size_t i = 0; i < log->payload_count; i++)
         free(log->payloads[i].data);
-    log->payload_count = 0;
+    log->payload_count = log->payload_bytes = 0;
     map_clear(&log->payload_at);
 }
 

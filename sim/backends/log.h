@@ -22,7 +22,8 @@ struct library_log {
     size_t change_count, change_room;
     struct payload *payloads;
     size_t payload_count, payload_room;
-    struct map payload_at; /* maps (entry id, 0) to a position in `payloads` */
+    uint64_t payload_bytes; /* of all their data */
+    struct map payload_at;  /* maps (entry id, 0) to a position in `payloads` */
 };
 
 /* Replaces the log with the entries on the node's disk. */

@@ -1,7 +1,5 @@
 #include "sim/cluster/user_log.h"
 
-#include <string.h>
-
 #include "sim/base/escape.h"
 #include "sim/cluster/stream.h"
 
@@ -37,30 +35,61 @@ const struct user_line *user_log_line(const struct cluster_state *cluster, uint6
     return stream->user_line_count - number <= KEPT ? &stream->user_lines[number % KEPT] : NULL;
 }
 
-/* Fills `found` with the last lines that `nodes` (NULL means all) logged up to the time of the
- * first violation, if any. Stores the oldest first, and returns the count. */
-static size_t collect_last_lines(const struct cluster_state *cluster, const struct raft_set *nodes,
-                                 const struct user_line *found[USER_LINES_SHOWN])
+/* The numbers of the lines to show. */
+struct selection {
+    uint64_t numbers[USER_LINES_SHOWN];
+    size_t count;
+};
+
+static bool is_selected(const struct selection *selection, uint64_t number)
+{
+    for (size_t i = 0; i < selection->count; i++)
+        if (selection->numbers[i] == number)
+            return true;
+    return false;
+}
+
+/* Adds up to `most` of the last lines that `nodes` (NULL means all) logged up to the time of the
+ * first violation, if any. */
+static void select_last_lines(const struct cluster_state *cluster, const struct raft_set *nodes,
+                              size_t most, struct selection *selection)
 {
     const struct judge *judge = &cluster->stream->judge;
-    size_t count = 0;
+    const size_t end = min_u64(selection->count + most, USER_LINES_SHOWN);
     for (uint64_t number = cluster->stream->user_line_count; number-- > 0;) {
         const struct user_line *line = user_log_line(cluster, number);
-        if (!line || count == USER_LINES_SHOWN)
+        if (!line || selection->count == end)
             break;
         if ((judge->broken && line->at_ns > judge->at_ns) ||
-            (nodes && !raft_set_has(nodes, line->node)))
+            (nodes && !raft_set_has(nodes, line->node)) || is_selected(selection, number))
             continue;
-        memmove(&found[1], &found[0], count++ * sizeof(const struct user_line *));
-        found[0] = line;
+        selection->numbers[selection->count++] = number;
     }
-    return count;
+}
+
+/* Gives each node its share first, so that one node's lines do not push out those of another. */
+static void select_lines_of(const struct cluster_state *cluster, const struct raft_set *nodes,
+                            struct selection *selection)
+{
+    for (uint32_t id = 0; (id = raft_set_next(nodes, id));) {
+        struct raft_set one = {{0}};
+        raft_set_add(&one, id);
+        select_last_lines(cluster, &one, USER_LINES_SHOWN / raft_set_count(nodes), selection);
+    }
+    select_last_lines(cluster, nodes, USER_LINES_SHOWN, selection);
 }
 
 size_t user_log_last(const struct cluster_state *cluster,
                      const struct user_line *found[USER_LINES_SHOWN])
 {
     const struct judge *judge = &cluster->stream->judge;
-    size_t count = judge->broken ? collect_last_lines(cluster, &judge->nodes, found) : 0;
-    return count ? count : collect_last_lines(cluster, NULL, found);
+    struct selection selection = {.count = 0};
+    if (judge->broken)
+        select_lines_of(cluster, &judge->nodes, &selection);
+    if (selection.count == 0)
+        select_last_lines(cluster, NULL, USER_LINES_SHOWN, &selection);
+    stable_sort(selection.numbers, selection.count, sizeof *selection.numbers, compare_numbers);
+    for (size_t i = 0; i < selection.count; i++)
+        found[i] = user_log_line(cluster, selection.numbers[i]);
+    return selection.count;
 }

@@ -179,6 +179,16 @@ func (n *node) sendAppend(peer uint32) {
 		Body: &body{n.termAt(before), n.commit, entries}})
 }
 
+// appendIfClose sends an append unless the peer is far behind. Each append repeats all unacknowledged
+// entries, so such a peer must wait for the next heartbeat. Otherwise every proposal would send it that
+// backlog again.
+func (n *node) appendIfClose(peer uint32) {
+	const behindMax = 64
+	if n.next[peer]+behindMax > n.last() {
+		n.sendAppend(peer)
+	}
+}
+
 func (n *node) onAppend(c *call) {
 	before, entries := c.Index, c.Body.Entries
 	if c.Term < n.term {
@@ -284,7 +294,7 @@ func (n *node) step(c *call) {
 		if n.out.Refused = n.role != "leader"; !n.out.Refused {
 			term, value := n.term, c.Value
 			n.appendLog(n.last()+1, []entry{{&term, &value}})
-			n.broadcast(n.sendAppend)
+			n.broadcast(n.appendIfClose)
 		}
 	}
 }

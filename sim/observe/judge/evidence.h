@@ -21,6 +21,8 @@ void evidence_free(struct evidence *evidence);
 size_t evidence_find(const struct evidence *evidence, const struct judge *judge,
                      struct record found[EVIDENCE_MAX]);
 
+const struct lost_reads *evidence_lost_reads(const struct evidence *evidence);
+
 /* Adds a record as a sentence: "n2 votes for n3 in term 9". */
 void record_sentence(const struct scenario *scenario, const struct record *record,
                      struct text *text);

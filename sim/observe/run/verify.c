@@ -6,9 +6,15 @@
 
 #include "sim/base/str.h"
 #include "sim/base/text.h"
+#include "sim/cluster/world/world.h"
 #include "sim/observe/run/run.h"
 
-enum { RECORDS_MAX = 1 << 20 };
+enum {
+    RECORDS_MAX = 1 << 20,
+    /* Once a library's messages take this much, the runs go on one after the other. Side by side, a
+     * flood would take twice its limit (sim/cluster/world/packet_memory.h). */
+    SIDE_BY_SIDE_BYTES_MAX = 64 << 20
+};
 
 static void keep(void *state, const struct cluster_state *cluster, const struct record *record)
 {
@@ -127,6 +133,24 @@ static void fail_as_second(struct run *run, const struct judge *failure)
         str("%s, in the second of two runs side by side (--verify)", detail + failure->what_from)));
 }
 
+static bool is_too_large_for_two(const struct run *run)
+{
+    const struct packet_memory *memory = &world_of(run->cluster)->memory;
+    return memory->limit && memory->bytes > SIDE_BY_SIDE_BYTES_MAX;
+}
+
+/* Finishes the second run after the first has ended. Returns how they differ, or NULL. */
+static const char *finish_second(const struct run *run, struct run *again)
+{
+    uint64_t since_ns = again->cluster->now_ns;
+    while (run_step(again))
+        ;
+    if (trace_hash_value(&run->cluster->stream->hash) ==
+        trace_hash_value(&again->cluster->stream->hash))
+        return NULL;
+    return str("the two runs differ after %s", short_instant(since_ns).text);
+}
+
 /* Both runs share the process of a user's program. Once that fails, neither run may call it again,
  * and the failure explains any difference. */
 void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
@@ -141,7 +165,7 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
     run_prepare(run, scenario, seed, &watch_first);
     run_prepare(again, scenario, seed, &watch_second);
     bool goes_on = true;
-    while (goes_on && !difference) {
+    while (goes_on && !difference && !is_too_large_for_two(again)) {
         goes_on = run_step(run);
         if (user_failure(run))
             break;
@@ -155,8 +179,11 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
             difference = str("one run ended at %s, but the other continued",
                              short_instant(run->cluster->now_ns).text);
     }
+    bool second_waits = goes_on && !difference;
     while (goes_on)
         goes_on = run_step(run);
+    if (second_waits && !user_failure(run))
+        difference = finish_second(run, again);
     run_judge(run);
     if (difference && !user_failure(run)) {
         run->verdict = VERDICT_NONDETERMINISTIC;

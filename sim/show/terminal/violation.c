@@ -2,6 +2,7 @@
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/names.h"
 #include "sim/show/notes.h"
+#include "sim/show/terminal/lost_read.h"
 #include "sim/show/terminal/page.h"
 
 static void print_at_instant(const struct page *page, uint64_t at_ns, const char *words)
@@ -80,6 +81,7 @@ void page_violation(const struct page *page)
     bool broken = page->report->run->cluster->stream->judge.broken;
     if (broken)
         page_broken_rules(page);
+    page_lost_read(page);
     page_user_log(page);
     if (broken && !page->report->brief)
         page_command(page, "    again", report_replay(page->report));
