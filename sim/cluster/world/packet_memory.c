@@ -1,6 +1,7 @@
 #include "sim/cluster/world/packet_memory.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/cluster/world/net.h"
 
@@ -139,8 +140,16 @@ struct packet *packet_memory_new(struct world *world, uint32_t size_class)
                      (uint64_t)PACKET_SMALLEST << size_class);
 }
 
-struct packet *packet_memory_new_exact(struct world *world, size_t body_size)
+struct packet *packet_memory_copy(struct world *world, struct raft_message label, const void *body)
 {
+    /* The event that crossed the limit may send much more, none of which will be delivered. */
+    if (world->memory.overflowed && is_from_library(world, &label))
+        label.body_size = 0;
     free_pool(world, EXACT);
-    return new_block(world, EXACT, body_size, max_u64(PACKET_SMALLEST, LABEL_BYTES + body_size));
+    struct packet *packet =
+        new_block(world, EXACT, label.body_size,
+                  max_u64(PACKET_SMALLEST, LABEL_BYTES + (uint64_t)label.body_size));
+    packet->label = label;
+    memcpy(packet->body, body, label.body_size);
+    return packet;
 }

@@ -12,7 +12,8 @@ void packet_memory_trim(struct world *world);
 
 /* Both return a new block. If it exceeds the limit, the library fails and the run stops. */
 struct packet *packet_memory_new(struct world *world, uint32_t size_class);
-/* This block is not reused. Size classes would waste up to half of the limit. */
-struct packet *packet_memory_new_exact(struct world *world, size_t body_size);
+/* Copies the message into a block of its exact size, which is not reused. Size classes would waste
+ * up to half of the limit. */
+struct packet *packet_memory_copy(struct world *world, struct raft_message label, const void *body);
 
 #endif

@@ -5,13 +5,13 @@
 #include "sim/observe/judge/evidence.h"
 #include "sim/observe/judge/lost_read.h"
 
-static const struct lost_read *find_lost_read(const struct report *report)
+static const struct lost_read *find_lost_read(const struct run *run,
+                                              const struct evidence *evidence)
 {
-    const struct run *run = report->run;
-    for (uint32_t i = 0; report->evidence && i < run->finding_count; i++) {
+    for (uint32_t i = 0; evidence && i < run->finding_count; i++) {
         const struct expectation_result *check = &run->findings[i];
         const struct lost_read *read =
-            lost_reads_find(evidence_lost_reads(report->evidence), check->expectation);
+            lost_reads_find(evidence_lost_reads(evidence), check->expectation);
         if (read && !check->held && !check->unchecked)
             return read;
     }
@@ -38,12 +38,12 @@ static const char *describe_stage(const struct lost_read *read, const char *node
                   short_instant(read->overtaken_ns).text));
 }
 
-const char *report_describe_lost_read(const struct report *report)
+const char *describe_lost_read(const struct run *run, const struct evidence *evidence)
 {
-    const struct lost_read *read = find_lost_read(report);
+    const struct lost_read *read = find_lost_read(run, evidence);
     if (!read)
         return "";
-    const char *node = read->node ? node_name(report->run->cluster, read->node) : "the cluster";
+    const char *node = read->node ? node_name(run->cluster, read->node) : "the cluster";
     return str("The first lost read was sent to %s at %s, and its client gave up at %s. %s", node,
                short_instant(read->sent_ns).text, short_instant(read->given_up_ns).text,
                describe_stage(read, node));
@@ -61,13 +61,13 @@ static const char *describe_message(const struct cluster_state *cluster,
                node, kind, peer, record->term, IF(record->reject, ", rejected"));
 }
 
-void page_lost_read(const struct page *page)
+void page_lost_read(const struct page *page, const struct evidence *evidence)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
-    const struct lost_read *read = find_lost_read(page->report);
+    const struct lost_read *read = find_lost_read(page->report->run, evidence);
     if (!read)
         return;
-    DOC_SAY(page->doc, report_describe_lost_read(page->report), .indent = 4);
+    DOC_SAY(page->doc, describe_lost_read(page->report->run, evidence), .indent = 4);
     if (read->stage == READ_NOT_RECEIVED || !read->was_watched)
         return;
     DOC_SAY(page->doc,

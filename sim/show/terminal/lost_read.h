@@ -6,8 +6,8 @@
 
 /* Returns when the first lost read was sent, to which node, and how far it came. Returns "" if no
  * such check failed, or the run has no library. */
-const char *report_describe_lost_read(const struct report *report);
+const char *describe_lost_read(const struct run *run, const struct evidence *evidence);
 /* Prints that, and the node's messages from then on. */
-void page_lost_read(const struct page *page);
+void page_lost_read(const struct page *page, const struct evidence *evidence);
 
 #endif

@@ -81,7 +81,7 @@ void page_violation(const struct page *page)
     bool broken = page->report->run->cluster->stream->judge.broken;
     if (broken)
         page_broken_rules(page);
-    page_lost_read(page);
+    page_lost_read(page, page->report->evidence);
     page_user_log(page);
     if (broken && !page->report->brief)
         page_command(page, "    again", report_replay(page->report));

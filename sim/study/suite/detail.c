@@ -125,7 +125,7 @@ static void write_all_missed(const struct suite_case *one, const struct page *pa
     if (run->missed_count > shown)
         doc_print(page->doc, "    and %u more\n", run->missed_count - shown);
     write_slowest(page, first);
-    page_lost_read(page);
+    page_lost_read(page, page->report->evidence);
 }
 
 /* ---- an unexpected harm ---- */
@@ -258,7 +258,7 @@ void suite_write_failure_briefly(const struct failed_run *failed, struct doc *do
     const struct silent_node silence = silent_node_find(run->silence, run->cluster);
     if (failed->cause->type == FAILED_RULE)
         DOC_SAY(doc, failed->cause->judge->sentence, .indent = 4);
-    const char *lost_read = report_describe_lost_read(failed->report);
+    const char *lost_read = describe_lost_read(run, failed->report->evidence);
     if (failed->cause->check && *lost_read)
         DOC_SAY(doc, lost_read, .indent = 4);
     if (node_was_silent(silence))
