@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/faults.h"
+#include "sim/cluster/world/world.h"
 #include "sim/observe/run/account.h"
 #include "sim/scenario/epochs.h"
 
@@ -12,6 +13,8 @@ bool run_shows_library_bug(const struct run *run)
     /* Raft promises no safety if a disk loses what was durable, nor does a lease if clocks jump. */
     const struct fault_query beyond_raft = {
         .effects = EFFECT(ERASES_DISK) | EFFECT(FAKES_DURABILITY) | EFFECT(CHANGES_CLOCK)};
+    if (cluster_knows(run->cluster, KNOWS_EVENTS) && world_of(run->cluster)->memory.overflowed)
+        return true; /* it sent too many messages, whatever else runs */
     if (!runs_only_user_library(run->scenario) || run->scenario->layout.partition_count)
         return false;
     return run->verdict == VERDICT_LIVENESS ||

@@ -21,13 +21,14 @@ expect "so does a library without reads and snapshots" 0 "$program" test library
     --junit "$folder/junit.xml"
 tells "  and the summary says so" 'PASS your library passed every scenario that it supports' '16 passed, 0 failed'
 holds "  without a list of skipped scenarios or a row of failures" lacks -E 'reads-in-a-storm|WARN'
-holds "  what it cannot run is counted" said '^16 passed, 0 failed, 14 skipped$'
-holds "  also for JUnit" grep -q 'skipped="14"' "$folder/junit.xml"
+holds "  what it cannot run is counted" said '^16 passed, 0 failed, 15 skipped$'
+holds "  also for JUnit" grep -q 'skipped="15"' "$folder/junit.xml"
 tells "  and so is an option that it ignores" 'These options were not tested, because the library ignores them: step_down_on_removal, max_entries.'
 holds "  within 80 columns" fits
 "$program" test library --quick -v --backend "$plain" >"$folder/out"
 holds "-v names what it cannot run" said '^skipped .* reads-in-a-storm'
 holds "  with the reason" said 'does not support reads'
+holds "  among them the concurrent reads" said '^skipped .* reads-at-once'
 expect "a scenario that is named is never skipped" 2 "$program" test reads-in-a-storm --backend "$plain"
 mkdir "$folder/some"
 cp scenarios/library/reads-in-a-storm.json "$folder/some"
