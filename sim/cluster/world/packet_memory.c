@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/world/net.h"
+#include "sim/scenario/message_name.h"
 
 enum {
     LIMIT_MB = 512,
@@ -95,7 +96,7 @@ static void fail_sender(struct world *world, struct share share)
     const char *what =
         str("sent too much: more than %d MB of messages are undelivered, and its %s messages take "
             "the most%s",
-            LIMIT_MB, raft_message_name((enum raft_message_kind)share.kind),
+            LIMIT_MB, message_name_in(world->state.scenario, (uint8_t)share.kind),
             IF(share.kind == RAFT_MSG_APPEND, " (does it resend all unacknowledged entries?)"));
     cluster_user_code_failed(&world->state, share.from, node_name(&world->state, share.from), what);
     world->stream.stopped = true; /* even if the scenario accepts the failure */

@@ -8,14 +8,6 @@
 /* TCP's minimum retransmission timeout, which doubles with each loss. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
 
-const char *message_name_in(const struct scenario *scenario, uint8_t kind)
-{
-    /* A library's RAFTSIM_OTHER_MESSAGE has this number. Its nodes talk to no built-in node. */
-    if (kind == RAFT_MSG_PROPOSE && scenario->nodes[1].backend.build)
-        return "other";
-    return raft_message_name(kind);
-}
-
 struct short_text message_noun(uint8_t kind)
 {
     static const char *const nouns[RAFT_MSG_KINDS] = {

@@ -4,12 +4,9 @@
 
 #include "sim/base/str.h"
 #include "sim/record.h"
-#include "sim/scenario/scenario.h"
 
 /* Returns the name of an enum raft_message_kind for use in a sentence, such as "vote request". */
 struct short_text message_noun(uint8_t kind);
-/* Returns the name that traces give a kind of message. */
-const char *message_name_in(const struct scenario *scenario, uint8_t kind);
 /* Returns the reason for a RECORD_STALLED, such as " because a TCP packet was lost". */
 const char *stall_reason_text(const struct record *stall);
 

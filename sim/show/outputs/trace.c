@@ -2,8 +2,8 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/user_log.h"
-#include "sim/observe/judge/holdup.h"
 #include "sim/observe/judge/promise.h"
+#include "sim/scenario/message_name.h"
 #include "sim/show/output.h"
 
 /* A line is made here and handed over whole; names longer than a line's room cannot occur. */

@@ -4,6 +4,7 @@
 
 #include "sim/observe/judge/evidence.h"
 #include "sim/observe/judge/lost_read.h"
+#include "sim/scenario/message_name.h"
 
 static const struct lost_read *find_lost_read(const struct run *run,
                                               const struct evidence *evidence)
@@ -53,7 +54,7 @@ static const char *describe_message(const struct cluster_state *cluster,
                                     const struct record *record)
 {
     const char *node = node_name(cluster, record->node), *peer = node_name(cluster, record->peer);
-    const char *kind = raft_message_name(record->message);
+    const char *kind = message_name_in(cluster->scenario, record->message);
     if (record->kind == RECORD_LOST)
         return str("%s's %s to %s is lost (%s)", node, kind, peer, record_detail_name(record));
     return str(record->kind == RECORD_SENT ? "%s sends %s to %s (term %" PRIu64 "%s)"

@@ -14,6 +14,7 @@
 #include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/metrics/items.h"
+#include "sim/scenario/message_name.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/focus_limit.h"
 #include "sim/show/json/tree.h"
