@@ -58,14 +58,16 @@ expect "the suite keeps within the declared round trip" 0 "$program" test storm-
     --backend "$folder/libdeclared.so"
 tells "  and says so" "supports round trips of up to 50 ms"
 holds "  with the times that it used" figure_after 'they take up to' '<= 50'
-build_library quick "$(exports '.round_trip_max_ns = 8e6')"
-expect "so it does for a library that takes its timers from the scenario" 0 "$program" test storm-of-cuts swarm --runs 12 \
-    --backend "$folder/libquick.so"
-holds "  with the times that it used" figure_after 'they take up to' '<= 8'
-"$program" test reads-without-delay swarm --runs 12 --backend "$folder/libsilent.so" >"$folder/out"
-holds "the footer covers the swarm's links too" figure_after 'round trip takes up to' '> 40'
-expect "explore keeps within it" 0 "$program" explore --swarm --runs 12 --backend "$folder/libdeclared.so"
-tells "  and says so" "supports round trips of up to 50 ms"
+if beyond_sample; then
+    build_library quick "$(exports '.round_trip_max_ns = 8e6')"
+    expect "so it does for a library that takes its timers from the scenario" 0 "$program" test storm-of-cuts swarm --runs 12 \
+        --backend "$folder/libquick.so"
+    holds "  with the times that it used" figure_after 'they take up to' '<= 8'
+    "$program" test reads-without-delay swarm --runs 12 --backend "$folder/libsilent.so" >"$folder/out"
+    holds "the footer covers the swarm's links too" figure_after 'round trip takes up to' '> 40'
+    expect "explore keeps within it" 0 "$program" explore --swarm --runs 12 --backend "$folder/libdeclared.so"
+    tells "  and says so" "supports round trips of up to 50 ms"
+fi
 
 write_program limited 'round_trip_max=50000000' ''
 "$program" run "$folder/far.json" --backend "$folder/limited" >"$folder/out"
