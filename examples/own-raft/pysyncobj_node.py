@@ -98,8 +98,10 @@ class Node:
             self.log.add(encode_command(value), index, term)
         self.peers = {voter: Peer(voter) for voter in start["voters"]}
         syncobj.createJournal = lambda _: self.log
-        conf = SyncObjConf(autoTick=False, raftMinTimeout=start["election_min"] / 1e9,
-                           raftMaxTimeout=start["election_max"] / 1e9, appendEntriesPeriod=start["heartbeat"] / 1e9,
+        least, most = start["election_min"] / 1e9, start["election_max"] / 1e9
+        # PySyncObj refuses to start unless a timeout lasts more than three heartbeats, and connections outlast it.
+        conf = SyncObjConf(autoTick=False, raftMinTimeout=least, raftMaxTimeout=most, connectionTimeout=max(3.5, most),
+                           appendEntriesPeriod=min(start["heartbeat"] / 1e9, 0.33 * least),
                            logCompactionMinEntries=10**9, logCompactionMinTime=10**9)
         others = [peer for voter, peer in self.peers.items() if voter != start["id"]]
         self.raft = SyncObj(self.peers[start["id"]], others, conf, transport=self.wire)
