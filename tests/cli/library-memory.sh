@@ -16,9 +16,9 @@ plan slow '{"duration": "2s", "cluster": {"nodes": 3}, "clients": [{"propose": {
     "timeline": [{"at": "1s", "do": "pause", "node": "followers"}]}'
 slow=$folder/slow.json
 
-after_proposal flood "if (node->now_ns > 1000000000) { $(sends_megabytes 8) }"
+after_proposal flood "if (node->last > 75) { $(sends_megabytes 8) }"
 expect "undelivered messages of over 512 MB end the run" 3 "$program" run "$slow" --backend "$folder/libflood.so"
-holds "  and the sender and the kind are named" says_like "the library failed at 1\.6[0-9]* s: n. $too_much snapshot_reply messages take the most"
+holds "  and the sender and the kind are named" says_like "the library failed at 1\.[67][0-9]* s: n. $too_much snapshot_reply messages take the most"
 
 after_proposal empty 'for (int i = 0; i < 20000000; i++) send(node, (struct raftsim_message){.kind = RAFTSIM_HEARTBEAT, .peer = node->start.id % 3 + 1}, NULL, 0);'
 expect "so does a loop that sends empty messages" 3 "$program" run "$slow" --backend "$folder/libempty.so"
@@ -42,10 +42,10 @@ for transport in messages tcp; do
     done
 done
 tells "  and explain tries no other settings" 'Fix your library first'
-after_proposal heavy "if (node->now_ns > 1000000000) { $(sends_megabytes 4) }"
-expect "400 MB are allowed" 0 "$program" run "$slow" --backend "$folder/libheavy.so" --set 'expected_harms=["no-leader", "not-survived"]'
+after_proposal heavy "if (node->last > 75) { $(sends_megabytes 4) }"
+expect "400 MB are allowed, also in two runs side by side" 0 "$program" run --verify "$slow" --backend "$folder/libheavy.so" --set 'expected_harms=["no-leader", "not-survived"]'
 
-sed 's/^        self.append_to_close_peers()/&\n        if self.now > 10**9: self.send(self.id % 3 + 1, "heartbeat", body="x" * (8 << 20))/' \
+sed 's/^        self.append_to_close_peers()/&\n        if len(self.log) > 75: self.send(self.id % 3 + 1, "heartbeat", body="x" * (8 << 20))/' \
     $example/minimal.py >"$folder/flood.py"
 chmod +x "$folder/flood.py"
 expect "a program has the same limit" 3 "$program" run "$slow" --backend "$folder/flood.py"
