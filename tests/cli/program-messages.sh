@@ -118,5 +118,6 @@ tells "  which is named" 'SystemExit: two leaders'
 test_python "the flag that 1.0.0 printed for both still matches" 0 \
     --accept 'first:crash=ended without an answer when it received append from node N'
 write_python 'assert False' 'raise ValueError("two\\nlines")'
-test_python "so do its flags for exceptions" 0 --accept 'message=AssertionError (node, line 100, in on_append)' \
+line=$(grep -n 'assert False' "$folder/node" | cut -d: -f1)
+test_python "so do its flags for exceptions" 0 --accept "message=AssertionError (node, line $line, in on_append)" \
     --accept 'first:crash=ended without an answer when it received append from node N'
