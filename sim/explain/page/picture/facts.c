@@ -14,6 +14,7 @@
 #include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/metrics/items.h"
+#include "sim/scenario/message_name.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/focus_limit.h"
 #include "sim/show/json/tree.h"
@@ -425,6 +426,9 @@ cJSON *page_data_json(const struct page_source *source)
     results_add_boxes_json(&results, tree);
     add_broken_rule(source, tree);
     picture_add_names(tree);
+    cJSON_ReplaceItemInArray(
+        cJSON_GetObjectItem(tree, "messages"), RAFT_MSG_PROPOSE,
+        cJSON_CreateString(message_name_in(source->report->run->scenario, RAFT_MSG_PROPOSE)));
     add_nodes_json(source, tree);
     add_faults_json(source, tree);
     add_own_writes_json(source->recording, tree);
