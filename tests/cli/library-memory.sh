@@ -20,11 +20,11 @@ after_proposal flood "if (node->last > 75) { $(sends_megabytes 8) }"
 expect "undelivered messages of over 512 MB end the run" 3 "$program" run "$slow" --backend "$folder/libflood.so"
 holds "  and the sender and the kind are named" says_like "the library failed at 1\.[67][0-9]* s: n. $too_much snapshot_reply messages take the most"
 
+beyond_sample || exit 0
+
 after_proposal empty 'for (int i = 0; i < 20000000; i++) send(node, (struct raftsim_message){.kind = RAFTSIM_HEARTBEAT, .peer = node->start.id % 3 + 1}, NULL, 0);'
 expect "so does a loop that sends empty messages" 3 "$program" run "$slow" --backend "$folder/libempty.so"
 tells "  within one step" 'sent more than 64 MB in one step'
-
-beyond_sample || exit 0
 
 after_proposal answers 'for (int i = 0; i < 100000000; i++) node->host->answer_read(node->sim, 1, 1);'
 expect "so does a loop that answers a read" 3 "$program" run "$slow" --backend "$folder/libanswers.so"
