@@ -242,7 +242,7 @@ mod tests {
     #[cfg(target_os = "linux")]
     fn short_sleeps_on_the_thread_fail() {
         let task = async {
-            for _ in 0..3 {
+            for _ in 0..50 {
                 std::thread::sleep(Duration::from_millis(1));
                 tokio::task::yield_now().await;
             }
