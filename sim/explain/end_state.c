@@ -425,16 +425,15 @@ struct lines end_state_lines(const struct standstill *standstill, uint32_t candi
         bool is_brief = node_is_bystander(standstill, id) ||
                         (!is_told && !node->wins && node->facts.role != RAFT_LEADER &&
                          !campaign_is_overdue(standstill, id));
-        lines_add(&lines, name(standstill, id),
-                  !node->facts.up ? "down."
-                  : is_brief      ? state_text(standstill, id, !*voters)
-                                  : SENTENCES(state_text(standstill, id, !*voters),
-                                              replication_text(standstill, id),
-                                         cannot_commit && node->facts.role == RAFT_LEADER
-                                                  ? commit_text(standstill, id)
-                                                  : "",
-                                              campaigns_text(standstill, id),
-                                         is_told ? round_text(standstill, id) : ""));
+        const char *text = node->facts.up ? state_text(standstill, id, !*voters) : "down.";
+        if (node->facts.up && !is_brief) {
+            bool is_stuck_leader = cannot_commit && node->facts.role == RAFT_LEADER;
+            text = SENTENCES(text, replication_text(standstill, id),
+                             is_stuck_leader ? commit_text(standstill, id) : "",
+                             campaigns_text(standstill, id),
+                             is_told ? round_text(standstill, id) : "");
+        }
+        lines_add(&lines, name(standstill, id), text);
     }
     if (standstill->node_count > STANDSTILL_NODES)
         lines_add(&lines, "..",

@@ -45,10 +45,14 @@ static void add_description(cJSON *plan, uint64_t seed)
 {
     struct strs parts =
         STRS(str("Schedule %" PRIu64 ": %s", seed, keys_text(json_member(plan, "cluster"))));
-    const cJSON *item;
-    cJSON_ArrayForEach(item, json_member(plan, "timeline")) if (json_member(item, "set")) strs_add(
-        &parts, str("at %s, %s restarts with %s", json_member(item, "at")->valuestring,
-                    json_member(item, "node")->valuestring, keys_text(json_member(item, "set"))));
+    const cJSON *timeline = json_member(plan, "timeline");
+    for (const cJSON *item = timeline ? timeline->child : NULL; item; item = item->next) {
+        const cJSON *options = json_member(item, "set");
+        if (!options)
+            continue;
+        strs_add(&parts, str("at %s, %s restarts with %s", json_member(item, "at")->valuestring,
+                             json_member(item, "node")->valuestring, keys_text(options)));
+    }
     ADD_KEYS(plan, KEY("description", strs_join(parts, "; ")));
 }
 
