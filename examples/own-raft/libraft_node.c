@@ -7,7 +7,9 @@
  *
  * A new leader appends a barrier, as dqlite does before it serves: libraft has no empty entry of
  * its own, so without clients it would commit nothing in its term. LIBRAFT_BARRIER=0 omits the
- * barrier. */
+ * barrier.
+ *
+ * libraft fails `raftsim test library`. README.md shows its bugs. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -5,7 +5,7 @@
 
 PySyncObj (0.3.11 to 0.3.14) stores neither term nor vote, so a node that restarts votes again in an old term.
 The safety rules report this at the first vote. With PYSYNCOBJ_SAVES=1 this adapter stores term and vote
-itself, so that runs get past that bug and can find others."""
+itself, so that runs get past that bug and can find others. README.md shows them all."""
 import base64
 import json
 import logging
