@@ -24,6 +24,9 @@ plan late "$(jq '.windows = {late: ["3s", "8s"]} | .expect = {"read.unknown@late
 tells "a check on a window shows a read of that window" 'its client gave up at 3.'
 "$program" run $reads --backend "$folder/libminimal.so" --set 'timeline=[{"at": "2.5s", "do": "crash", "node": "all"}]' >"$folder/out"
 holds "a read that a crash lost is not blamed on the library" says_like 'It had not arrived by then|stopped before it answered'
+build_library ahead 's/\(struct read\)\{id, node->state.commit,/(struct read){id, node->state.commit + 100000,/'
+"$program" run $reads --backend "$folder/libahead.so" >"$folder/out"
+holds "a read that waits for its index says so" says_like 'gave it index 10[0-9]{4}, but had applied only'
 if beyond_sample; then
     expect "the suite for libraries finds the bug" 1 "$program" test library --runs 4 --backend "$newest"
     holds "  and its block shows the read" shows_lost_read
@@ -46,6 +49,10 @@ tells "  and is named as the voter and as the sender" 'rule committed-on-quorum,
     'but the only voter, n1, lacks it on disk; n1 sends n2 its commit index'
 tells "  with its disk as evidence" "n1's log is durable up to index"
 tells "  and the log lines of both nodes" 'n1: leading' 'n2: learning'
+sed 's/^    node->state.leader = leader;//' "$folder/lone.c" >"$folder/unnamed.c"
+"${CC:-cc}" -shared -fPIC -I$example -o "$folder/libunnamed.so" "$folder/unnamed.c"
+"$program" run "$folder/lone.json" --backend "$folder/libunnamed.so" >"$folder/out"
+tells "  also if followers do not report their leader" 'n1 sends n2 its commit index'
 build_library hasty 's/!has_quorum\(node, node->match, index\)/0/'
 plan five '{"duration": "1s", "cluster": {"nodes": 5}, "network": {"latency": "10ms"}}'
 "$program" run "$folder/five.json" --backend "$folder/libhasty.so" >"$folder/out"
@@ -71,6 +78,8 @@ failing_program 'os.write(2, b"panic: bad\\n\\ngoroutine %d [running]:\\nmain.f(
 holds "Go's traces differ by their line numbers, not by addresses or goroutines" \
     test "$(grep -o 'b\.go:[0-9]*' "$folder/err" | sort | paste -s)" = $'b.go:7\tb.go:8'
 if beyond_sample; then
+    failing_program 'exec("try: {}[0]\\nexcept KeyError: raise ValueError()")'
+    holds "a chained exception is one trace" lines_with '^Traceback' -eq 2
     failing_program 'print("Traceback (most recent call last):\\nharmless", file=sys.stderr); return'
     holds "a trace of a program that goes on is never dropped" \
         test "$(grep -c '^harmless' "$folder/err")" -eq "$(grep -c '^debug' "$folder/err")"

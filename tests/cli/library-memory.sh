@@ -33,6 +33,21 @@ after_proposal appends 'static struct raftsim_entry same[1000]; for (int i = 0; 
 expect "so does a loop that appends" 3 "$program" run "$slow" --backend "$folder/libappends.so"
 tells "  with its own message" 'has over 8 million entries in writes that are not durable'
 
+# Builds libNAME.so, whose nodes do something in place of each step. Arguments: name, C statements.
+instead_of_step() { build_library "$1" "s/^    node->now_ns = input->now_ns;/& $2 return;/"; }
+plan alone '{"duration": "2s", "cluster": {"nodes": 1}, "disk": {"fsync": "100ms"}}'
+instead_of_step rewrites 'static struct raftsim_entry same[1000000]; for (int i = 0; i < 1000000; i++) same[i].kind = RAFTSIM_EMPTY, same[i].term = 1; node->state.term = 1; node->host->save(node->sim, 1, 0); if (++node->last <= 10) node->host->append(node->sim, 1, same, 1000000);'
+"$program" run "$folder/alone.json" --backend "$folder/librewrites.so" >"$folder/out"
+holds "entries that have become durable no longer count" lacks 'the library failed'
+build_library restores 's/^        (node->host->restore\(node->sim\);)/for (int i = 0; i < 3000000; i++) \1/
+    s/^    show_progress\(node\);/& take_snapshot(node);/
+    s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPLY/
+    s/^        (node->state.commit = node->state.applied = index;)/while (node->state.commit < index) node->state.applied = ++node->state.commit, node->state.commit > node->base ? node->host->apply(node->sim, node->state.commit, 0) : (void)0;/'
+plan behind '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper", "snapshot": {"every": 1, "keep": 0}}},
+    "timeline": [{"at": "1ms", "do": "crash", "node": "n3"}, {"at": "2s", "do": "restart", "node": "n3"}]}'
+expect "a loop that restores a snapshot ends the run" 3 "$program" run "$folder/behind.json" --backend "$folder/librestores.so"
+tells "  with its own message" 'restored far more snapshots in one step than it received'
+
 for transport in messages tcp; do
     flooded=("$slow" --set "network.transport=$transport" --backend "$folder/libflood.so")
     for command in "3 run --verify" "3 sweep --runs 2 --jobs 1" "3 test --runs 1 --jobs 1" "0 explain"; do
@@ -44,6 +59,8 @@ done
 tells "  and explain tries no other settings" 'Fix your library first'
 after_proposal heavy "if (node->last > 75) { $(sends_megabytes 4) }"
 expect "400 MB are allowed, also in two runs side by side" 0 "$program" run --verify "$slow" --backend "$folder/libheavy.so" --set 'expected_harms=["no-leader", "not-survived"]'
+after_proposal uneven "static int steps; if (node->last > 75) { $(sends_megabytes 2) } if (node->last > 140 \&\& ++steps == 3) broadcast_append(node);"
+expect "such runs are still compared" 5 "$program" run --verify "$slow" --backend "$folder/libuneven.so"
 
 sed 's/^        self.append_to_close_peers()/&\n        if len(self.log) > 75: self.send(self.id % 3 + 1, "heartbeat", body="x" * (8 << 20))/' \
     $example/minimal.py >"$folder/flood.py"
@@ -70,7 +87,11 @@ while read -r file; do
     holds "the example runs $file, or refuses it" fits_in_memory "$file"
 done < <(find scenarios -name '*.json' | sort)
 
-ulimit -S -v hard # Go reserves more
+ulimit -S -v hard # Go reserves more, and the limit on entries is 1 GB
+instead_of_step data 'static char data[64 << 20]; memcpy(data, \&node->now_ns, 8); node->host->append(node->sim, ++node->last, \&(struct raftsim_entry){.term = 1, .kind = RAFTSIM_OWN, .size = sizeof data, .data = data}, 1);'
+expect "endless large entries end the run" 3 "$program" run "$folder/alone.json" --set disk.fsync=1ms --backend "$folder/libdata.so"
+tells "  with their own message" 'appended entries with more than 1 GB of data'
+
 plan backlog '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "clients": [{"propose": {"every": "2ms"}}],
     "timeline": [{"at": "1s", "do": "crash", "node": "followers"}]}'
 examples=("$folder/libminimal.so" "$example/minimal.py")

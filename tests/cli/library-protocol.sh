@@ -51,6 +51,16 @@ holds "  and liveness is not violated" lacks "liveness was violated"
 holds "  nor does explain blame the library" lacks "Fix your library"
 "$program" run "$folder/far.json" --backend "$folder/libdeclared.so" --set network.latency=20ms --set disk.fsync=11ms >"$folder/out"
 tells "a disk sync counts for the round trip" "supports round trips of up to 50 ms"
+"$program" run "$folder/far.json" --backend "$folder/libdeclared.so" --set network.latency=25ms >"$folder/out"
+holds "exactly the declared round trip is supported" lacks "supports round trips"
+"$program" run "$folder/far.json" --backend "$folder/libdeclared.so" --set network.latency=25ms --set cluster.step=1ms >"$folder/out"
+tells "a step at each end counts for the round trip" "round trip takes up to 52 ms"
+build_library quick "$(exports '.round_trip_max_ns = 8e6')"
+"$program" test "$folder/far.json" --quick --backend "$folder/libquick.so" >"$folder/out"
+tells "a test beyond the declared round trip says that it left out liveness" \
+    "liveness was not checked, because a round trip can take longer than the library supports"
+build_library hasty "$(exports '.round_trip_max_ns = 8e6'); s/!has_quorum\(node, node->match, index\)/0/"
+expect "safety is checked beyond the declared round trip" 3 "$program" run "$folder/far.json" --backend "$folder/libhasty.so"
 
 # Succeeds if the milliseconds after some words meet a condition of awk. Arguments: words, condition.
 figure_after() { unwrapped | sed -nE "s/.*$1 ([0-9.]+) ms.*/\1/p" | awk "\$1 $2 { met = 1 } END { exit !met }"; }
@@ -59,7 +69,6 @@ expect "the suite keeps within the declared round trip" 0 "$program" test storm-
 tells "  and says so" "supports round trips of up to 50 ms"
 holds "  with the times that it used" figure_after 'they take up to' '<= 50'
 if beyond_sample; then
-    build_library quick "$(exports '.round_trip_max_ns = 8e6')"
     expect "so it does for a library that takes its timers from the scenario" 0 "$program" test storm-of-cuts swarm --runs 12 \
         --backend "$folder/libquick.so"
     holds "  with the times that it used" figure_after 'they take up to' '<= 8'
@@ -114,6 +123,12 @@ holds "a node starts in the role in which it joins, and a spare restarts to do s
     "$(logged joins librole.so)" = "$spares n5=learner n6=learner n6=learner"
 holds "a library that does not need its role is not restarted" test \
     "$(logged joins libany_role.so)" = "$spares n6=learner n6=learner"
+build_library first_message "$(exports '.needs = 1 << RAFTSIM_JOIN_ROLE')
+s/^        receive\(node, input->message\);/if (node->start.id == 5 \&\& !node->start.joins_as_learner) abort(); &/"
+plan spare '{"duration": "4s", "cluster": {"nodes": 5, "voters": 3, "raft": {"preset": "paper"}}, "network": {"latency": "10ms"},
+    "timeline": [{"at": "2s", "do": "add-node", "node": "n5", "as": "learner"}]}'
+expect "a spare has its role before the leader's first message arrives" 0 \
+    "$program" run "$folder/spare.json" --backend "$folder/libfirst_message.so"
 expect "explain tells such a run" 0 "$program" explain "$folder/joins.json" --backend "$folder/librole.so"
 plan learner '{"duration": "1s", "cluster": {"nodes": 3, "learners": 1}}'
 write_program told 'takes=["change"], needs=["join_role"]' 'log=[str(call["joins_as_learner"])]'
