@@ -3,24 +3,16 @@ import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {folder, top} from './pictures.js';
-import {PAGE, downloadScenario, playgroundTest, waitForResult} from './playground.js';
+import {folder, text as textOf, top} from './pictures.js';
+import {PAGE, downloadScenario, field, paste, picture, playgroundTest, waitForResult, waitForState} from './playground.js';
 
 const EXAMPLE = readFileSync(new URL('examples/etcd.yaml', top), 'utf8'), SECRET = 'hunter2-do-not-leak';
 const squeeze = text => text.replace(/\s+/g, ' ').trim();
-const field = (page, label) => page.locator(`#cluster-test [aria-label="${label}"]`);
-const waitForState = (page, state) => page.locator(`#cluster-test [data-state=${state}]`).waitFor();
 
 const clusterTest = (name, options, use) => playgroundTest(name, {plain: true, ...options}, async page => {
   await page.locator('#show-cluster-test').click();
   await use(page, page.locator('#cluster-test'));
 });
-
-async function paste(page, text) {
-  await page.evaluate(copied => navigator.clipboard.writeText(copied), text);
-  await field(page, 'Settings file').press('Control+a');
-  await page.keyboard.press('Control+v');
-}
 
 async function drop(section, name, text) {
   const dataTransfer = await section.evaluateHandle((_, file) => {
@@ -54,7 +46,7 @@ clusterTest('pasted settings give the native table, and stay out of links, stora
   assert.match(await page.locator('#message').innerText(), /one of the \d+ runs of "leader pauses"/);
   await page.locator('#more').click();
   const scenario = await downloadScenario(page);
-  assert.equal(JSON.parse(scenario).name, 'etcd-3.7-pause');
+  assert.equal(JSON.parse(scenario).name, 'etcd-3.6-pause');
   assert.ok(!scenario.includes(SECRET));
 
   await page.locator('#show-cluster-test').click();
@@ -63,8 +55,8 @@ clusterTest('pasted settings give the native table, and stay out of links, stora
   assert.equal(await field(page, 'Client deadline').inputValue(), '9s');
   assert.match(await shown('.banner'), /^No verdict/);
 
-  assert.deepEqual(await page.evaluate(async () => [location.href, history.state, localStorage.length, sessionStorage.length,
-    document.cookie, await indexedDB.databases()]), [PAGE, null, 0, 0, '', []]);
+  assert.deepEqual(await page.evaluate(async () => [location.href, Object.keys(history.state), localStorage.length, sessionStorage.length,
+    document.cookie, await indexedDB.databases()]), [PAGE, ['view', 'id'], 0, 0, '', []]);
   assert.deepEqual(await field(page, 'Settings file').evaluate(box => [box.autocomplete, box.spellcheck]), ['off', false]);
   await page.reload();
   assert.equal(await field(page, 'Settings file').inputValue(), '');
@@ -99,4 +91,28 @@ clusterTest('a refusal appears at its field and line, and markup stays text', {}
   await paste(page, 'ETCD_ELECTION_TIMEOUT=2000');
   await refusalIn('.usual', /^Round trip: /);
   assert.equal(await section.getByLabel('File name').inputValue(), '');
+});
+
+clusterTest("each row's run has the row's verdict, and a phone shows every column", {viewport: {width: 360, height: 800}}, async (page, section) => {
+  await section.getByText('try an example').click();
+  await waitForState(page, 'done');
+  assert.deepEqual(await section.locator('thead th, .fault > *').evaluateAll(cells => cells
+    .filter(cell => cell.getBoundingClientRect().right > innerWidth || cell.scrollWidth > cell.clientWidth).map(cell => cell.textContent)), []);
+  for (const row of await section.locator('.fault').all()) {
+    const [title, verdict] = await row.locator('> *').allInnerTexts();
+    await row.click();
+    await waitForResult(page);
+    assert.equal(await textOf(picture(page), '#verdict'), verdict, title);
+    await page.goBack();
+  }
+});
+
+clusterTest("another system's file and a mistyped setting get no verdict", {}, async (page, section) => {
+  for (const [settings, refusal] of [
+    ['process.roles=broker,controller\nnode.id=1\nlog.dirs=/data\n', /looks like a file for Kafka/],
+    ['election-timout: 2500\n', /"election-timout"; did you mean "election-timeout"/]]) {
+    await paste(page, settings);
+    await section.locator('#cluster-refusal').filter({hasText: refusal}).waitFor();
+    assert.match(await section.locator('.banner').innerText(), /^No verdict/);
+  }
 });

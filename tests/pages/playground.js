@@ -1,13 +1,13 @@
 /* Provides helpers for tests that open the playground from disk, and use it with real clicks and keys. */
 import assert from 'node:assert/strict';
-import {execFileSync} from 'node:child_process';
-import {readFileSync} from 'node:fs';
+import {execFileSync, spawnSync} from 'node:child_process';
+import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {gzipSync} from 'node:zlib';
 import {RAFTSIM, browser, folder, top} from './pictures.js';
 
-export const PAGE = new URL('build/playground.html', top).href;
+export const PAGE = new URL(process.env.PLAYGROUND ?? 'build/playground.html', top).href;
 export const VERSION = execFileSync(RAFTSIM, ['--version'], {encoding: 'utf8'}).trim().split(' ')[1];
 export const SPLIT_VOTE = readFileSync(new URL('scenarios/split-vote.json', top), 'utf8');
 export const linkTo = (scenario, version = VERSION) => `#version=${version}&scenario=${gzipSync(scenario).toString('base64url')}`;
@@ -77,4 +77,22 @@ export async function goToTime(page, time) {
 export async function choose(page, label) {
   await picture(page).locator('#offers').getByText(label, {exact: true}).click();
   await picture(page).locator('#whatif').waitFor({state: 'hidden'});
+}
+
+/* Returns the JSON that the native raftsim prints for the scenario. */
+export function native(scenario, command, ...flags) {
+  const file = join(folder, 'native.json');
+  writeFileSync(file, scenario);
+  return JSON.parse(spawnSync(RAFTSIM, [command, file, ...flags, '--format', 'json'], {encoding: 'utf8', maxBuffer: 1 << 26}).stdout);
+}
+
+/* ---- "Test my cluster" ---- */
+
+export const field = (page, label) => page.locator(`#cluster-test [aria-label="${label}"]`);
+export const waitForState = (page, state) => page.locator(`#cluster-test [data-state=${state}]`).waitFor();
+
+export async function paste(page, text) {
+  await page.evaluate(copied => navigator.clipboard.writeText(copied), text);
+  await field(page, 'Settings file').press('Control+a');
+  await page.keyboard.press('Control+v');
 }

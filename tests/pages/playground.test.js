@@ -89,6 +89,8 @@ playgroundTest("a fault that is added to a starter lasts as long as asked", {}, 
   await choose(page, 'pause');
   await goToTime(page, '10.9s');
   assert.match(await text(picture(page), '#faults'), /pause/);
+  await picture(page).locator('#nodes button').first().click();
+  assert.equal(await picture(page).locator('#lasts').inputValue(), '', 'the next fault starts without a duration');
 });
 
 playgroundTest('undoing a choice from a menu clears the menu', {}, async page => {
@@ -150,6 +152,13 @@ playgroundTest('an endless scenario shows progress, can be stopped, and leaves t
   await waitForResult(page);
 });
 
+playgroundTest('a long run reports each phase, and no stale time left', {ready: false}, async page => {
+  await page.evaluate(() => { globalThis.setTimeout = () => 0; }); // A slow machine must not reach the time limit.
+  await replaceText(page, WELCOME.replace('10s', '5h').replace('"nodes": 5', '"nodes": 9'));
+  await page.locator('#progress').getByText(/of .* recorded for the page/).waitFor();
+  await page.locator('#progress').getByText('preparing the result').waitFor({state: 'attached'});
+});
+
 playgroundTest('an endless scenario is stopped at the time limit', {ready: false}, async page => {
   await page.clock.install();
   await page.goto('about:blank');
@@ -191,7 +200,10 @@ playgroundTest('the keyboard alone adds a fault, undoes it and sweeps', {}, asyn
     await page.keyboard.press('Enter');
   };
   await tabTo(picture(page).locator('#nodes button').nth(1));
-  await tabTo(picture(page).locator('#offers').getByText('crash', {exact: true}), 'Shift+Tab');
+  await picture(page).locator('#whatif:focus').waitFor();
+  await page.keyboard.press('Escape');
+  await picture(page).locator('#nodes button:focus').press('Enter');
+  await tabTo(picture(page).locator('#offers').getByText('crash', {exact: true}));
   await picture(page).locator('#picture:focus').waitFor();
   assert.match(await text(picture(page), '#faults'), /crash n2/);
   await page.keyboard.press('Control+z');

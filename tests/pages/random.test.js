@@ -1,13 +1,15 @@
 /* Uses the playground at random, and checks after each step that something changed, that nothing is broken, and that
- * the verdict has its reason. SEED and STEPS choose another session, and EXAMPLES=all uses every shipped scenario. */
+ * the verdict has its reason. SEED and STEPS choose another session, and EXAMPLES=all uses every shipped scenario.
+ * Two laws follow, about scenarios that are made by clicks. SESSIONS sets how many of those are made. */
 import assert from 'node:assert/strict';
 import {seededRandom, text} from './pictures.js';
-import {picture, playgroundTest, replaceText} from './playground.js';
+import {downloadScenario, goToTime, linkTo, native, picture, playgroundTest, replaceText, waitForResult} from './playground.js';
+import {fewOrAll} from './thorough.js';
 import {withValue} from '../../sim/show/pages/playground/edits.js';
 import {parseFragment} from '../../sim/show/pages/playground/link.js';
 import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
 
-const {SEED = 1, STEPS = 200, EXAMPLES} = process.env;
+const {SEED = 1, STEPS = 200, SESSIONS = fewOrAll(12, 60), EXAMPLES} = process.env;
 const next = seededRandom(Number(SEED) * 7919), oneOf = list => list[Math.floor(next() * list.length)];
 
 /* Returns what a user can see of the page and the picture, including the canvas. */
@@ -108,3 +110,95 @@ playgroundTest(`${STEPS} random clicks and edits each do something, and leave no
       if (process.env.VERBOSE) console.log(steps.at(-1), await frame.locator('#answer, #done, #judgement').allTextContents());
     }
   });
+
+/* ---- laws about clicks ---- */
+
+const CLUSTERS = {
+  paper: WELCOME,
+  etcd: JSON.stringify({duration: '20s', cluster: {nodes: 3, raft: {preset: 'etcd-3.6'}}, network: {transport: 'tcp'}, clients: [{propose: {every: '200ms'}}]}),
+  Kafka: JSON.stringify({duration: '30s', cluster: {nodes: 3, brokers: 3, raft: {preset: 'kraft-4.3'}}, topics: [{name: 't', partitions: 2}]}),
+};
+
+const settle = page => picture(page).locator('main:not([aria-busy=true])').waitFor({state: 'attached'}).then(() => waitForResult(page));
+
+/* Opens the panel of a node, or of its link to the node `to`. Returns the labels that it offers. */
+async function openPanel(page, {from, to}) {
+  await picture(page).locator('#nodes button').nth(from - 1).click();
+  if (to) await picture(page).locator('#target').selectOption(String(to));
+  return picture(page).locator('#offers button').allInnerTexts();
+}
+
+/* Returns false if the page refuses the choice. */
+async function tryChoice(page, label) {
+  await picture(page).locator('#offers').getByText(label, {exact: true}).click();
+  await settle(page);
+  if (await picture(page).locator('#whatif').isHidden()) return true;
+  await picture(page).locator('#close').click();
+  return false;
+}
+
+async function randomTarget(page, isLink) {
+  const nodes = Array.from({length: await picture(page).locator('#nodes button').count()}, (_, index) => index + 1), from = oneOf(nodes);
+  return {from, to: isLink ? oneOf(nodes.filter(node => node !== from)) : 0};
+}
+
+/* Returns what the page shows of faults, and of nodes that are down or not members. */
+const damage = async page => [await picture(page).locator('#faults').textContent(),
+  ...(await picture(page).locator('#nodes tr').allInnerTexts()).filter(row => /down|blocked|not a member/.test(row))].join('');
+
+for (const [name, scenario] of Object.entries(CLUSTERS))
+  playgroundTest(`every fault that a click makes in ${name} is repaired by a click on the same node or link`, {fragment: linkTo(scenario)}, async page => {
+    const at = 3 + next(), unrepaired = [];
+    for (const isLink of [false, true]) {
+      const target = await randomTarget(page, isLink);
+      await goToTime(page, `${at.toFixed(3)}s`);
+      for (const label of await openPanel(page, target)) {
+        await goToTime(page, `${at.toFixed(3)}s`);
+        await openPanel(page, target);
+        if (!await tryChoice(page, label)) continue;
+        let clicks = 1;
+        await goToTime(page, `${(at + 1 + next() * 2).toFixed(3)}s`);
+        if (await damage(page)) {
+          await openPanel(page, target);
+          const [repair] = await picture(page).locator('#offers .repair').allInnerTexts();
+          if (repair && await tryChoice(page, repair)) clicks++;
+          await goToTime(page, '1h');
+          if (await damage(page)) unrepaired.push(`${label} on ${JSON.stringify(target)}, after ${repair}: ${await damage(page)}`);
+        }
+        while (clicks--) await page.locator('#undo').click();
+        await settle(page);
+      }
+    }
+    assert.deepEqual(unrepaired, []);
+  });
+
+/* These name a role, so they mean the same on every seed. */
+async function pressButton(page) {
+  await clickOne(picture(page), oneOf(['#crash-leader', '#crash-leader, #write, #start', '#start']));
+  await settle(page);
+}
+
+async function chooseInPanel(page) {
+  await tryChoice(page, oneOf(await openPanel(page, await randomTarget(page, next() < .3))));
+}
+
+/* A sweep exists to find what one seed does not show: a named node may be the leader there, or an election may take
+ * longer. Only such an effect on the cluster may change the verdict, never an action that misses its target. */
+playgroundTest('a scenario made by clicks sweeps to the verdict of its run, unless another seed harms the cluster', {}, async page => {
+  const wrong = [];
+  for (let session = 0; session < SESSIONS; session++) {
+    const usesPanel = session % 2, start = oneOf([CLUSTERS.paper, CLUSTERS.paper, CLUSTERS.etcd]), gap = oneOf([.02, .3, 2]);
+    await replaceText(page, withValue(start, ['seed'], 1 + Math.floor(next() * 1e3)));
+    await settle(page);
+    await goToTime(page, '0s');
+    for (let clicks = 2 + Math.floor(next() * 4); clicks--;) {
+      await (usesPanel && next() < .6 ? chooseInPanel : pressButton)(page);
+      await goToTime(page, `${(parseFloat(await text(picture(page), '#clock')) + .001 + next() * gap).toFixed(4)}s`);
+    }
+    const scenario = await downloadScenario(page), run = native(scenario, 'run'), sweep = native(scenario, 'sweep', '--seeds', '1..40', '--jobs', '1');
+    const {word, reason} = sweep.judgement, isSame = word === run.judgement.word;
+    if (process.env.VERBOSE) console.log(usesPanel, run.judgement.word, isSame ? '' : `${run.judgement.reason} | ${word} ${reason} ${JSON.stringify(JSON.parse(scenario))}`);
+    if (/matched no target|fault-not-fired/.test(JSON.stringify(sweep)) || (!usesPanel && !isSame)) wrong.push(`${run.judgement.word}, but ${word} ${reason}: ${scenario}`);
+  }
+  assert.deepEqual(wrong, []);
+});

@@ -1,13 +1,12 @@
 /* Tests the playground's tabs Explain, Sweep and Details, and that no text sends a browser's user to a terminal. */
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
-import {readFileSync, writeFileSync} from 'node:fs';
-import {join} from 'node:path';
+import {readFileSync} from 'node:fs';
 import {test} from 'node:test';
 import {runCommand} from '../../sim/show/pages/playground/command.js';
 import {withValues} from '../../sim/show/pages/playground/edits.js';
-import {RAFTSIM, folder, text, top} from './pictures.js';
-import {downloadScenario, linkTo, playgroundTest, splitVoteWith, typeOver, waitForResult} from './playground.js';
+import {RAFTSIM, text, top} from './pictures.js';
+import {downloadScenario, linkTo, native, picture, playgroundTest, splitVoteWith, typeOver, waitForResult} from './playground.js';
 
 const TABS = {explain: 'explain', sweep: 'sweep', details: 'run'}; // the command behind each tab
 const FLAG_OR_COMMAND = /(?<![\w-])(--[a-z]|-v\b)|raftsim (run|explain|sweep|plot|list|tune|compare|diagnose|new|test)\b/;
@@ -18,12 +17,6 @@ const CLOUDFLARE = shipped('cloudflare-2020');
 const WARNED = JSON.stringify({duration: '20s', cluster: {nodes: 3, raft: {preset: 'etcd-3.6'}}, measured: {leader_changes: 5},
   timeline: [{at: '5s', do: 'cut', from: 'leader', to: 'all', both: false, for: '8s'},
     ...Array.from({length: 45}, (_, index) => ({at: `${15000 + index}ms`, do: 'heal'}))]});
-
-function native(scenario, command, ...flags) {
-  const file = join(folder, 'native.json');
-  writeFileSync(file, scenario);
-  return JSON.parse(spawnSync(RAFTSIM, [command, file, ...flags, '--format', 'json'], {encoding: 'utf8', maxBuffer: 1 << 26}).stdout);
-}
 
 /* Returns the trace hash that the flags of each advised fix or prevention give. */
 const hashesOfFixes = (scenario, {advice, preventions = [], advice_about: staging}) => [...advice.filter(fix => fix.helps && fix.actionable), ...preventions]
@@ -56,6 +49,35 @@ playgroundTest('Apply gives the run of the native flags, and is undone in one st
   assert.equal(hash, native(await downloadScenario(page), 'run').trace_hash);
   await page.locator('#undo').click();
   assert.equal(await downloadScenario(page), CLOUDFLARE);
+});
+
+playgroundTest("Apply removes an example's checks of the old behaviour, and keeps the user's own",
+  {fragment: linkTo(CLOUDFLARE.replace('"safety": "holds"', '"terms.begun": "<= 99"'))}, async page => {
+    await openTab(page, 'explain');
+    await page.locator('.apply').first().click();
+    await waitForResult(page);
+    assert.equal(await text(picture(page), '#verdict'), 'PASS');
+    assert.match(await text(page, '#message'), /checks no longer apply/);
+    const {description, expect, sweep} = JSON.parse(await downloadScenario(page));
+    assert.deepEqual([description, expect, sweep.expect], [undefined, {'terms.begun': '<= 99'}, undefined]);
+  });
+
+playgroundTest("a click after \"Show seed\" removes an example's checks too", {}, async page => {
+  await openTab(page, 'sweep');
+  await page.locator('#worst button').first().click();
+  await waitForResult(page);
+  await picture(page).locator('#write').click();
+  await picture(page).locator('#done').getByText('checks no longer apply').waitFor();
+  assert.equal(JSON.parse(await downloadScenario(page)).expect, undefined);
+});
+
+playgroundTest('"Stopped." goes away when the sweep runs again', {fragment: linkTo(splitVoteWith({sweep: {seeds: '1..1000000'}}))}, async page => {
+  await page.locator('#show-sweep').click();
+  await page.locator('#stop').click();
+  await page.locator('#message').getByText('Stopped.').waitFor();
+  await page.locator('#again').click();
+  await page.locator('#running').waitFor();
+  assert.equal(await text(page, '#message'), '');
 });
 
 /* These fixes add a list, append to a list, shorten a list and delete a key. */

@@ -52,6 +52,7 @@ static enum drawn write_files(const void *context, const char *folder, const cha
     struct picture_plan page = plotted->page;
     struct text file = {0};
     page.folder = folder;
+    page.progress_end_ns = plotted->report.run->simulated_ns;
     bool written = picture_write(&page, &file, error);
     text_close(&file);
     return written ? plot_draw(&plotted->report, folder, name, error) : DRAWN_FAILED;

@@ -105,6 +105,7 @@ static cJSON *fault_to_json(const struct page_source *source, const struct deed 
                   KEY("end", microseconds_json(deed_is_lasting(fault) ? deed_bar_end_ns(fault)
                                                                       : fault->began_ns)),
                   KEY("nodes", node_ids_json(&fault->hit)),
+                  KEY("from", node_ids_json(&fault->from)), KEY("to", node_ids_json(&fault->to)),
                   KEY_IF(entry->id && !entry->chaos && !entry->turns, "id", entry->id),
                   KEY("action", fault->action->name),
                   KEY("harmless", action_does(fault->action, EFFECT(HEALS) | EFFECT(PROPOSES))));

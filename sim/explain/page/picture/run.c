@@ -5,6 +5,8 @@
 #include <stdlib.h>
 
 #include "sim/base/file.h"
+#include "sim/base/stopwatch.h"
+#include "sim/base/terminal.h"
 #include "sim/explain/page/picture/parts.h"
 
 /* The observers that record what the HTML page shows. */
@@ -48,6 +50,21 @@ static void attach_page_observers(void *context, const struct cluster_state *clu
     observers->states = states_open(observers->recording, cluster);
 }
 
+/* Shows the progress towards `end_ns`, unless that is 0. */
+static void record_run(struct watch *watch, struct states *states, const struct run *run,
+                       uint64_t end_ns)
+{
+    enum { STEPS_PER_LOOK = 1 << 14 };
+    struct progress progress = progress_begin("simulated seconds recorded for the page");
+    uint64_t steps = 0;
+    for (bool goes_on = true; goes_on; states_update(states, run->cluster)) {
+        goes_on = watch_step(watch);
+        if (end_ns && ++steps % STEPS_PER_LOOK == 0 && wall_s() > progress.since_s + 1)
+            progress_show(&progress, run->cluster->now_ns / NS_PER_S, end_ns / NS_PER_S);
+    }
+    progress_end(&progress);
+}
+
 bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
 {
     struct run *run = run_new();
@@ -61,8 +78,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
                             .settings = picture->settings,
                             .flags = ""};
     struct watch *watch = watch_begin(run, picture->scenario, picture->seed, &options);
-    for (bool goes_on = true; goes_on; states_update(observers.states, run->cluster))
-        goes_on = watch_step(watch);
+    record_run(watch, observers.states, run, picture->progress_end_ns);
     const struct judge *judge = &run->cluster->stream->judge;
     recording_finish(&recording, evidence,
                      judge->broken ? evidence_find(watch->evidence, judge, evidence) : 0);

@@ -23,6 +23,8 @@ struct picture_plan {
     const char *folder;              /* the output folder, which must exist */
     const char *name;                /* the NAME in NAME-seedN.html */
     struct picture_origin origin;
+    uint64_t
+        progress_end_ns; /* if not 0, the known end of the run: a long run shows its progress */
 };
 
 /* Runs the scenario and writes NAME-seedN.html into the folder. `name` gets the file's name, which

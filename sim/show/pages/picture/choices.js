@@ -14,20 +14,28 @@ function nodeChoice(offer, node) {
   return offer.name === 'propose' ? {...choice, label: 'write', action: {...choice.action, count: undefined}} : choice;
 }
 
+/* Returns true if the fault was aimed at the link between the two nodes, in either direction. */
+const hitsLink = ({from, to}, a, b) => (from.includes(a) && to.includes(b)) || (from.includes(b) && to.includes(a));
+
+/* Returns true if the latest membership change that was requested for the node is its removal. */
+const isRemovedAt = ({facts}, node, time) => facts.faults.findLast(({action, at, nodes}) =>
+  ['add-node', 'remove-node'].includes(action) && at <= time && nodes.includes(node))?.action === 'remove-node';
+
 /* Returns the repairs that suit the target's state. */
-function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
+function repairChoices(run, {time, nodes, cuts, faults}, {from, to}) {
   const name = nodeName(run, from), own = faults.filter(fault => fault.nodes.includes(from));
   const ends = repair => ({action}) => offerNamed(run, repair).ends.includes(action), crash = own.find(ends('restart'));
-  const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to)));
-  const repairs = to ? [[isCut, 'repair', 'heal', [name, nodeName(run, to)]]] : [
-    [nodes[from - 1].process === 'down' && (crash || !own.length), crash ? 'start' : 'restart', 'restart',
+  const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to))), isRemoved = !to && isRemovedAt(run, from, time);
+  const repairs = to ? [[isCut || faults.some(fault => hitsLink(fault, from, to)), 'repair', 'heal', [name, nodeName(run, to)]]] : [
+    [nodes[from - 1].process === 'down' && (crash || !(own.length || isRemoved)), crash ? 'start' : 'restart', 'restart',
       crash?.id && crash.nodes.length === 1 ? `same-as:${crash.id}` : name],
     [own.some(ends('resume')), 'resume', 'resume', name],
     [isCut, 'reconnect', 'reconnect', name],
     [own.some(fault => ends('heal')(fault) && !['restart', 'resume', 'reconnect'].some(repair => ends(repair)(fault))), 'heal', 'heal', name],
   ];
-  return repairs.filter(([suits]) => suits)
-    .map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true}));
+  const addBack = {label: 'add back', help: 'adds the node to the cluster again, as a voter', action: {do: 'add-node', node: name}, repairs: true};
+  return [...repairs.filter(([suits]) => suits).map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true})),
+    ...isRemoved ? [addBack] : []];
 }
 
 /* Returns the choice that starts the node that last crashed or stopped, with that `node`, or undefined. */

@@ -80,9 +80,13 @@ async function showPage(scene, {html, isNew}) {
 
 /* ---- changing the scenario ---- */
 
+/* With another seed, a clicked node may be down already, or a clicked message may not be sent, so the action is
+ * optional. A crash of the leader waits for its target, and must happen on every seed. */
+const forAnySeed = entry => entry.wait_for_leader && entry.do === 'crash' ? entry : {...entry, optional: true};
+
 /* Has the playground run the changed scenario. Keeps the change if it does something, and otherwise returns why not. */
 async function changeScenario(scene, change, plays) {
-  const {html, refusal, note = ''} = await askPlayground({try: change});
+  const {html, refusal, note = ''} = await askPlayground({try: {...change, entry: forAnySeed(change.entry)}});
   if (!html) return refusal;
   const page = await readPage(html), {idle} = page.run.facts.whatIf;
   if (idle && !idle.waiting) return `That would change nothing, because ${idle.because}.`;

@@ -85,13 +85,21 @@ function placeBelowPointer(panel, pointer) {
   panel.style.top = `${y + GAP}px`;
 }
 
+/* In the playground, a fault lasts until the user repairs it. */
+function resetOptions({lasts}) {
+  $('lasts').value = inPlayground ? '' : formatExactTime(lasts);
+  $('both').checked = true;
+}
+
 /* Pauses playback and opens the panel. Playback resumes after a change, unless the user had paused it. */
 function openWhatIf(scene, target) {
   const {whatIf, end} = scene.run.facts, isMessage = 'sent' in target;
   if (!whatIf) return;
   const resumes = Boolean(scene.playing || scene.picked?.resumes || scene.cursor >= end);
+  const opener = $('whatif').contains(document.activeElement) ? scene.picked?.opener : document.activeElement;
   pause(scene);
-  scene.picked = {...target, resumes};
+  if (!scene.picked) resetOptions(whatIf);
+  scene.picked = {...target, resumes, opener};
   highlightInRing(scene.ring, target.from, target.to);
   const moves = inPlayground && !$('whatif').contains(document.activeElement);
   $('whatif').hidden = false;
@@ -99,6 +107,7 @@ function openWhatIf(scene, target) {
   $('command').textContent = $('answer').textContent = $('about').textContent = '';
   (isMessage ? offerToDropMessage : offerChoices)(scene, target);
   if (moves) placeBelowPointer($('whatif'), scene.pointer);
+  if (!$('whatif').contains(document.activeElement)) $('whatif').focus({preventScroll: true});
   $('whatif').scrollIntoView({block: 'nearest'});
 }
 
@@ -117,15 +126,13 @@ function closeWhatIf(scene) {
 }
 
 function cancelWhatIf(scene) {
-  const {resumes} = scene.picked;
+  const {resumes, opener} = scene.picked, hasFocus = $('whatif').contains(document.activeElement);
   closeWhatIf(scene);
+  if (hasFocus) opener?.focus({preventScroll: true});
   if (resumes) autoplay(scene);
 }
 
 function listenToWhatIf(scene) {
-  const {whatIf} = scene.run.facts;
-  /* In the playground, a fault lasts until the user repairs it. */
-  if (whatIf && !inPlayground) $('lasts').value = formatExactTime(whatIf.lasts);
   $('target').onchange = event => openWhatIf(scene, {from: scene.picked.from, to: Number(event.target.value)});
   $('close').onclick = () => cancelWhatIf(scene);
 }

@@ -1,11 +1,14 @@
 /* Connects the playground's parts. The editor owns the scenario, and each edit reruns the command of the open tab. */
 import {ClusterTest} from './cluster/view.js';
 import {$, element} from './dom.js';
+import {keepDrafts, takeDraft} from './draft.js';
 import {Editor} from './editor.js';
 import {withChange, withValues} from './edits.js';
 import {Engine} from './engine.js';
+import {exampleRemovals} from './examples.js';
 import {PlotFrame} from './frame.js';
 import {gunzipBase64, parseFragment} from './link.js';
+import {Navigation} from './navigation.js';
 import {fillPicker} from './picker.js';
 import {Sharing} from './sharing.js';
 import {TABS} from './tabs/tabs.js';
@@ -13,10 +16,8 @@ import {WELCOME} from './welcome.js';
 
 const PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
 const PLOT = {words: ['plot', '--out', '.'], keep: '.html'};
-/* Removes an example's description and checks, which an added action invalidates. */
-const WITHOUT_CHECKS = [[['description']], [['expect']], [['sweep', 'expect']]];
 
-const showMessage = (...parts) => $('message').replaceChildren(...parts);
+const showMessage = (...parts) => $('message').replaceChildren(...parts.filter(Boolean));
 
 /* Presses one of the buttons in `group`, and closes the panels of the others. */
 function openPanel(group, id) {
@@ -38,26 +39,28 @@ class Playground {
   #tab = 'election';
   #sourceOf = {}; // This maps each tab to the scenario text whose result it shows.
   #isNew = true; // True until a newly chosen scenario or seed is plotted, which resets the time cursor and zoom.
-  #loadedAt = 0; // The editor's undo depth right after the current scenario was loaded.
+  #failure = ''; // The message about the latest command that failed or was stopped.
   #tried = null; // The scenario text of the latest click, which is not in the editor yet.
   #refreshing = null; // The promise of the latest refresh, until it has finished.
 
   constructor(module, catalogue) {
     this.version = catalogue.version;
-    this.examples = new Set(catalogue.scenarios.map(({text}) => text));
+    this.examples = catalogue.scenarios.map(({text}) => text);
     this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
-    this.editor = new Editor($('editor'), catalogue.schema, () => this.#onScenarioEdited());
+    this.editor = new Editor($('editor'), catalogue.schema, isOtherScenario => this.#onScenarioEdited(isOtherScenario));
+    this.navigation = new Navigation(this.editor, (view, contents) => this.#arriveAt(view, contents));
     this.sharing = new Sharing(this.version, this.editor, showMessage, () => this.#whyInvalid());
     this.frame = new PlotFrame($('election'), {
       settle: () => this.#settle(), try: change => this.#tryChange(change), keep: () => this.#keepChange(), undo: () => this.editor.undo(),
     });
     this.tabs = {election: {command: PLOT, show: result => this.#showPlot(result)}};
-    for (const [name, Tab] of Object.entries(TABS)) this.tabs[name] = new Tab($(name), {edit: values => this.#editFromTab(values)});
-    this.resetPicker = fillPicker(catalogue, text => this.#load(text));
+    for (const [name, Tab] of Object.entries(TABS))
+      this.tabs[name] = new Tab($(name), {edit: values => this.#editFromTab(values), applyFix: values => this.#applyFix(values)});
+    this.resetPicker = fillPicker(catalogue, text => this.#load({text}));
     this.clusterTest = new ClusterTest($('cluster-test'), {catalogue, engine: new Engine(module, WORKER_SOURCE),
       openRun: (text, {fromSettings, note}) => {
-        this.resetPicker();
-        this.#load(text, fromSettings);
+        this.#goTo('simulation');
+        this.#load({text, isPrivate: fromSettings});
         showMessage(note, ' ', element('button', {className: 'link', onclick: $('show-cluster-test').onclick}, 'Back to the table'));
         scrollTo(0, 0);
       }});
@@ -66,11 +69,7 @@ class Playground {
 
   #listenToControls() {
     for (const tab of Object.keys(this.tabs)) $(`show-${tab}`).onclick = () => this.#openTab(tab);
-    $('show-simulation').onclick = () => openPanel('views', 'simulation');
-    $('show-cluster-test').onclick = () => {
-      this.frame.pause();
-      openPanel('views', 'cluster-test');
-    };
+    for (const view of ['simulation', 'cluster-test']) $(`show-${view}`).onclick = () => this.#goTo(view);
     $('edit').onclick = () => expand($('edit'));
     $('more').onclick = () => {
       this.frame.showAllControls(expand($('more')));
@@ -79,53 +78,74 @@ class Playground {
     $('again').onclick = () => this.#refresh();
     $('stop').onclick = () => Object.values(this.engines).forEach(engine => engine.stop('Stopped.'));
     $('undo').onclick = () => this.editor.undo();
-    addEventListener('hashchange', () => this.openLink());
+  }
+
+  /* ---- moving between views and scenarios ---- */
+
+  async start() {
+    const {editor, clusterTest: {form}} = this, draft = takeDraft();
+    const {contents, remark} = draft ?? await this.#readAddress();
+    editor.reset(contents ?? {text: WELCOME});
+    if (draft) form.fields = draft.fields;
+    keepDrafts(() => ({contents: editor.contents, fields: form.fields}), isStored => form.hasTypedSettings || (!isStored && editor.steps > 0));
+    this.resetPicker();
+    this.#showView(this.navigation.view);
+    this.#openTab('election');
+    showMessage(remark);
+  }
+
+  /* Returns the `contents` of the link in the address bar, if there is one, and perhaps a `remark` on it. */
+  async #readAddress() {
+    if (!location.hash) return {};
+    const link = await parseFragment(location.hash);
+    if (!link) return {contents: {text: WELCOME}, remark: 'This link is damaged or too large, so the page shows a healthy cluster instead.'};
+    return {contents: {text: link.scenario},
+      remark: link.version === this.version ? '' : `This link is from raftsim ${link.version}. This page has ${this.version}, so its run may differ.`};
+  }
+
+  #showView(view) {
+    if (view !== 'simulation') this.frame.pause();
+    openPanel('views', view);
+  }
+
+  #goTo(view) {
+    this.navigation.goTo(view);
+    this.#showView(view);
+  }
+
+  /* The table has no scenario of its own, so going back to it leaves the editor alone. */
+  async #arriveAt(view, remembered) {
+    this.#showView(view);
+    if (view === 'simulation') {
+      const {contents, remark} = remembered ? {contents: remembered} : await this.#readAddress();
+      if (contents) this.editor.load(contents);
+      if (remark) showMessage(remark);
+    }
+    this.#refresh(); // This also brings the address up to date.
   }
 
   /* ---- changing the scenario ---- */
 
-  async openLink() {
-    const link = location.hash && await parseFragment(location.hash);
-    this.resetPicker();
-    this.sharing.isPrivate = false;
-    this.editor.reset(link ? link.scenario : WELCOME);
-    this.#showNewScenario();
-    if (link === null) showMessage('This link is damaged or too large, so the page shows a healthy cluster instead.');
-    else if (link && link.version !== this.version) showMessage(`This link is from raftsim ${link.version}. This page has ${this.version}, so its run may differ.`);
-  }
-
-  #load(text, isPrivate = false) {
-    /* Undo must not bring a private scenario back once links are written again. */
-    if (isPrivate || this.sharing.isPrivate) this.editor.reset(text);
-    else this.editor.change(text);
-    if (isPrivate) this.sharing.leaveLink();
-    this.sharing.isPrivate = isPrivate;
-    this.#showNewScenario();
-  }
-
-  #showNewScenario() {
-    this.#forgetResults();
-    this.#loadedAt = this.editor.steps;
-    showMessage();
-    openPanel('views', 'simulation');
+  #load(contents) {
+    this.editor.load(contents);
+    this.#isNew = true;
+    delete this.#sourceOf.election;
     this.#openTab('election');
   }
 
   #forgetResults() {
     this.#isNew = true;
     this.#sourceOf = {};
-    this.#tried = null;
     for (const tab of Object.values(this.tabs)) tab.forget?.();
   }
 
   /* Plots the scenario with a change from a click, and leaves the editor alone. Returns {html, note} or {refusal}. */
   async #tryChange(change) {
     if (this.#sourceOf.election !== this.editor.text) return {refusal: 'This picture is of an earlier edit. Fix or undo that edit first.'};
-    const {text} = this.editor, isExample = this.examples.has(text);
-    this.#tried = withValues(withChange(text, change), isExample ? WITHOUT_CHECKS : []);
+    const {text} = this.editor, {edits, note} = exampleRemovals(text, this.examples);
+    this.#tried = withValues(withChange(text, change), edits);
     const {result, errors, failure} = await this.#execute(PLOT, this.#tried);
-    return {html: result?.file, refusal: errors?.replace(/^\S+:\d+:\d+: /gm, '') ?? failure,
-      note: isExample ? "The example's own checks no longer apply, and were removed." : ''};
+    return {html: result?.file, refusal: errors?.replace(/^\S+:\d+:\d+: /gm, '') ?? failure, note};
   }
 
   /* Puts the tried change into the editor, because the picture is about to show it. Returns false if it is outdated. */
@@ -143,10 +163,15 @@ class Playground {
     $('show-election').focus();
   }
 
-  #onScenarioEdited() {
+  #applyFix(values) {
+    const {edits, note} = exampleRemovals(this.editor.text, this.examples);
+    this.#editFromTab([...values, ...edits]);
+    showMessage(note);
+  }
+
+  #onScenarioEdited(isOtherScenario) {
     this.#tried = null;
-    if (this.editor.steps < this.#loadedAt) {
-      this.#loadedAt = 0;
+    if (isOtherScenario) {
       this.resetPicker();
       this.#forgetResults();
     }
@@ -159,7 +184,9 @@ class Playground {
 
   /* Returns {result}, {errors} if the scenario is invalid, {failure}, or {} if a later command took over. */
   async #execute(command, scenario) {
-    const show = progress => { $('progress').textContent = `${command.words[0]}: ${progress}`; };
+    /* raftsim erases its progress when a phase ends, and the next phase may report none. */
+    const show = progress => { $('progress').textContent = `${command.words[0]}: ${progress || 'preparing the result'}`; };
+    if ($('message').textContent === this.#failure) showMessage();
     const [engine, limit] = command === PLOT ? [this.engines.plot, PLOT_LIMIT_S] : [this.engines.tab, TAB_LIMIT_S];
     const running = engine.run({...command, scenario}, limit, show);
     show('running');
@@ -181,6 +208,7 @@ class Playground {
   /* Brings the open tab up to date with the editor. Calls within one event lead to a single run. */
   #refresh() {
     this.engines.tab.stop();
+    if (this.editor.isPrivate) this.sharing.removeLink();
     const refreshing = this.#refreshing = Promise.resolve().then(async () => {
       if (refreshing !== this.#refreshing) return;
       await this.#runTab(this.#tab, this.editor.text).catch(error => showMessage(`Cannot show the result: ${error}`));
@@ -204,7 +232,7 @@ class Playground {
   async #runTab(name, text) {
     if (this.#sourceOf[name] !== text) {
       const {result, errors, failure} = await this.#execute(this.tabs[name].command, text);
-      if (failure) showMessage(failure);
+      if (failure) showMessage(this.#failure = failure);
       if (errors || failure) this.#showErrors(errors ?? '');
       if (!result) return;
       delete this.#sourceOf[name];
@@ -214,7 +242,7 @@ class Playground {
     if (text !== this.editor.text) return;
     this.#showErrors('');
     /* Text that raftsim refuses may be a settings file in the wrong place, so it stays out of the address bar. */
-    if (location.hash || this.editor.steps) await this.sharing.updateLink();
+    if (location.hash || text !== WELCOME) await this.sharing.updateLink();
   }
 
   /* ---- showing results ---- */
@@ -249,6 +277,6 @@ async function main() {
   const [module, catalogue] = await Promise.all([
     gunzipBase64($('wasm').textContent).then(async blob => WebAssembly.compile(await blob.arrayBuffer())),
     gunzipBase64($('catalogue').textContent).then(async blob => JSON.parse(await blob.text()))]);
-  await new Playground(module, catalogue).openLink();
+  await new Playground(module, catalogue).start();
 }
 main().catch(error => showMessage(`raftsim cannot start in this browser: ${error.message}`));

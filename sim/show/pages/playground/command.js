@@ -44,7 +44,7 @@ export function runCommand(module, {words, scenario, files = [], keep}, onProgre
   /* raftsim overwrites its progress line on stderr with "\rTEXT\x1b[K". Report TEXT and remove it from the output. */
   const onError = text => {
     result.err = (result.err + text).replace(/[^\n\r]*\r(.*?)\x1b\[K/g, (_, progress) => {
-      if (progress) onProgress(progress.trim());
+      onProgress(progress.trim());
       return '';
     });
   };

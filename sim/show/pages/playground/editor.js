@@ -1,10 +1,10 @@
 /* Implements the scenario editor with CodeMirror. It completes from the JSON Schema and marks raftsim's errors. */
 import {snippet} from '@codemirror/autocomplete';
-import {isolateHistory, undo, undoDepth} from '@codemirror/commands';
+import {history, invertedEffects, isolateHistory, undo, undoDepth} from '@codemirror/commands';
 import {json, jsonLanguage} from '@codemirror/lang-json';
 import {HighlightStyle, syntaxHighlighting} from '@codemirror/language';
 import {lintGutter, setDiagnostics} from '@codemirror/lint';
-import {EditorState} from '@codemirror/state';
+import {EditorState, StateEffect, StateField} from '@codemirror/state';
 import {tags} from '@lezer/highlight';
 import {basicSetup, EditorView} from 'codemirror';
 import {getLanguageService} from 'vscode-json-languageservice';
@@ -67,38 +67,57 @@ function parseErrors(doc, stderr) {
   });
 }
 
+/* The origin, {isPrivate}, stands for the scenario that was last loaded. Undo and redo restore it with the text. */
+const setOrigin = StateEffect.define();
+const originSetBy = transaction => transaction.effects.findLast(effect => effect.is(setOrigin))?.value;
+const origin = StateField.define({create: () => ({isPrivate: false}), update: (old, transaction) => originSetBy(transaction) ?? old});
+const undoableOrigin = invertedEffects.of(transaction => originSetBy(transaction) ? [setOrigin.of(transaction.startState.field(origin))] : []);
+
 export class Editor {
   #extensions;
 
-  /* Creates the editor, which calls `onChange()` after each edit. It lives in a shadow root, where CodeMirror can add
-   * styles without a <style> element. The Content Security Policy would block such an element. */
+  /* Creates the editor, which calls `onChange(isOtherScenario)` after each edit. It lives in a shadow root, where
+   * CodeMirror can add styles without a <style> element. The Content Security Policy would block such an element. */
   constructor(parent, schema, onChange) {
     const root = parent.attachShadow({mode: 'open'});
     this.#extensions = [
       basicSetup, json(), jsonLanguage.data.of({autocomplete: makeSchemaCompleter(schema)}), lintGutter(), theme,
       EditorView.lineWrapping, EditorView.contentAttributes.of({'aria-label': 'Scenario'}),
-      EditorView.updateListener.of(({docChanged}) => docChanged && onChange()),
+      history({minDepth: Infinity}), undoableOrigin,
+      EditorView.updateListener.of(({docChanged, transactions}) => {
+        const isOtherScenario = transactions.some(originSetBy);
+        if (docChanged || isOtherScenario) onChange(isOtherScenario);
+      }),
     ];
-    this.view = new EditorView({root, parent: root, extensions: this.#extensions});
+    this.view = new EditorView({root, parent: root, extensions: [this.#extensions, origin]});
   }
 
   get text() { return this.view.state.doc.toString(); }
+  /* True while the scenario comes from a user's settings file. Such a scenario never enters a URL. */
+  get isPrivate() { return this.view.state.field(origin).isPrivate; }
+  /* Returns what `load` and `reset` take. */
+  get contents() { return {text: this.text, isPrivate: this.isPrivate}; }
   /* Returns the number of changes that can be undone. */
   get steps() { return undoDepth(this.view.state); }
   undo() { undo(this.view); }
 
   /* Changes the text as one undo step, and scrolls to the first difference. */
-  change(text) {
+  change(text, effects = []) {
     const old = this.text;
     let from = 0;
     while (from < old.length && old[from] === text[from]) from++;
     this.view.dispatch({changes: {from, to: old.length, insert: text.slice(from)}, annotations: isolateHistory.of('full'),
-      selection: {anchor: from}, scrollIntoView: true});
+      selection: {anchor: from}, scrollIntoView: true, effects});
+  }
+
+  /* Changes to another scenario, as one undo step. Does nothing if the editor holds that scenario already. */
+  load({text, isPrivate = false}) {
+    if (text !== this.text || isPrivate !== this.isPrivate) this.change(text, setOrigin.of({isPrivate}));
   }
 
   /* Replaces the text and forgets the undo history. This does not call `onChange`. */
-  reset(text) {
-    this.view.setState(EditorState.create({doc: text, extensions: this.#extensions}));
+  reset({text, isPrivate = false}) {
+    this.view.setState(EditorState.create({doc: text, extensions: [this.#extensions, origin.init(() => ({isPrivate}))]}));
   }
 
   /* Marks raftsim's errors, or removes all marks if `stderr` is empty. Returns the errors. */

@@ -11,14 +11,14 @@ const FEATURED = [['split-vote', 'A split vote'], ['leader-crash', 'An etcd lead
  * clears the selection. */
 export function fillPicker({scenarios, systems}, onPick) {
   const faultsOf = () => systems.find(({name}) => name === $('system').value)?.faults ?? [];
-  const fillFaults = () => {
-    const chosen = $('fault').value;
+  const fillFaults = chosen => {
     $('fault').replaceChildren(...faultsOf().map(({name, title}) => new Option(title, name, false, name === chosen)));
     $('fault').hidden = !$('fault').length;
   };
-  const reset = () => {
-    $('shipped').value = $('system').value = '';
-    fillFaults();
+  const reset = (system = '', fault = '') => {
+    $('shipped').value = '';
+    $('system').value = system;
+    fillFaults(fault);
   };
 
   $('shipped').append(...FEATURED.map(([name, title]) => new Option(title, name)));
@@ -27,15 +27,17 @@ export function fillPicker({scenarios, systems}, onPick) {
       .map(({name, help}) => element('option', {value: name, title: help}, name))));
   $('system').append(...systems.map(({name, help}) => element('option', {value: name, title: help}, name)));
 
+  /* Loading a scenario clears the menus, so the choice is shown afterwards. */
   $('shipped').onchange = ({target: {value}}) => {
-    $('system').value = '';
-    fillFaults();
     onPick(value === 'welcome' ? WELCOME : scenarios.find(({name}) => name === value).text);
+    reset();
+    $('shipped').value = value;
   };
   $('system').onchange = $('fault').onchange = () => {
-    $('shipped').value = '';
-    fillFaults();
-    onPick(faultsOf().find(({name}) => name === $('fault').value).text);
+    fillFaults($('fault').value);
+    const system = $('system').value, fault = $('fault').value;
+    onPick(faultsOf().find(({name}) => name === fault).text);
+    reset(system, fault);
   };
   return reset;
 }

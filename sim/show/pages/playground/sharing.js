@@ -4,9 +4,6 @@ import {valueAt} from './edits.js';
 import {scenarioToFragment} from './link.js';
 
 export class Sharing {
-  /* True while the scenario comes from a user's settings file. Such a scenario never enters a URL. */
-  isPrivate = false;
-
   /* `whyInvalid` promises what the user must do before the editor's text counts as valid, or ''. */
   constructor(version, editor, showMessage, whyInvalid) {
     Object.assign(this, {version, editor, whyInvalid});
@@ -14,20 +11,20 @@ export class Sharing {
     $('download').onclick = () => showMessage(this.#download());
   }
 
-  /* Starts a new history entry without a scenario, so that Back returns to the user's last edit. */
-  leaveLink() {
-    if (location.hash) history.pushState(null, '', location.href.split('#')[0]);
+  /* Call this only while the editor's text is valid. */
+  async updateLink() {
+    const {editor} = this, {text} = editor, fragment = await scenarioToFragment(this.version, text);
+    if (text === editor.text && !editor.isPrivate) history.replaceState(history.state, '', fragment);
   }
 
-  async updateLink() {
-    if (this.isPrivate) return;
-    const {text} = this.editor, fragment = await scenarioToFragment(this.version, text);
-    if (text === this.editor.text) history.replaceState(null, '', fragment);
+  /* The address must not go on naming an earlier scenario. */
+  removeLink() {
+    if (location.hash) history.replaceState(history.state, '', location.href.split('#')[0]);
   }
 
   async #copyLink() {
     const why = await this.whyInvalid();
-    if (this.isPrivate) return 'This scenario was made from your settings, so it is kept out of links. Download it instead.';
+    if (this.editor.isPrivate) return 'This scenario was made from your settings, so it is kept out of links. Download it instead.';
     if (why) return `${why}: only a valid scenario goes into a link.`;
     await this.updateLink();
     const local = location.protocol === 'file:' ? ' It opens this file, so others need their own copy of the page.' : '';

@@ -35,6 +35,7 @@ export class ClusterForm {
   #inputs = new Map(); // from each of FIELDS to its control
   #text = element('textarea', {rows: 9, wrap: 'off',
     placeholder: 'Paste or drop your configuration,\nmanifest, Helm values or Compose file.\n\nLeave it empty to test the defaults.'});
+  #loaded = ''; // the settings as they were last pasted or read
   #name = element('input', {...PRIVATE, placeholder: PASTED_NAME, maxLength: 100});
   #help = element('p', {className: 'hint'});
   #refusal = element('p', {id: 'cluster-refusal', role: 'alert'});
@@ -73,6 +74,18 @@ export class ClusterForm {
   }
 
   get preset() { return this.#inputs.get(SYSTEM).value; }
+
+  /* Returns the value of each control but the settings file, by its label. */
+  get fields() { return Object.fromEntries([SYSTEM, ...DETAILS].map(field => [field.label, this.#inputs.get(field).value])); }
+
+  set fields(values) {
+    for (const field of [SYSTEM, ...DETAILS]) this.#inputs.get(field).value = values[field.label] ?? '';
+    this.#inputs.get(SYSTEM).value ||= this.#inputs.get(SYSTEM).options[0].value; // A newer page may lack that system.
+    this.#showFieldsOfSystem();
+  }
+
+  /* True if the settings were written or changed here, so that the user has no other copy. */
+  get hasTypedSettings() { return Boolean(this.#text.value.trim()) && this.#text.value !== this.#loaded; }
 
   set running(running) { this.#stop.hidden = !running; }
 
@@ -146,6 +159,7 @@ export class ClusterForm {
   #load(name, text) {
     this.#name.value = name;
     this.#text.value = text;
+    this.#loaded = this.#text.value;
     this.#changed();
     this.onTest();
   }

@@ -1,5 +1,5 @@
 /* Defines the tabs Explain, Sweep and Details. The page runs a tab's `command` and passes the result to its `show`.
- * A tab changes the scenario by calling `edit` with a list of [path, value]. */
+ * A tab changes the scenario by calling `edit` or `applyFix` with a list of [path, value]. */
 import {element} from '../dom.js';
 import {CurveChart} from './curve.js';
 import {labelled, sectionOf, sectionsOf, verdictOf} from './document.js';
@@ -8,9 +8,9 @@ const JSON_WITH_PAGE = ['--format', 'json', '-v'];
 
 /* Shows the verdict, any notes on stderr, and what the subclass's `contents` returns. */
 class Tab {
-  constructor(panel, {edit}) {
+  constructor(panel, {edit, applyFix}) {
     this.root = panel.appendChild(element('div', {className: 'report'}));
-    this.edit = edit;
+    Object.assign(this, {edit, applyFix});
   }
 
   show({out, err, file}) {
@@ -22,7 +22,7 @@ class Tab {
 class ExplainTab extends Tab {
   command = {words: ['explain', ...JSON_WITH_PAGE]};
 
-  contents(explanation) { return sectionsOf(explanation, this.edit); }
+  contents(explanation) { return sectionsOf(explanation, this.applyFix); }
 }
 
 class SweepTab extends Tab {

@@ -1,0 +1,137 @@
+/* Tests that the playground loses no work, and that keeping it exposes no settings. */
+import assert from 'node:assert/strict';
+import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
+import {parseFragment} from '../../sim/show/pages/playground/link.js';
+import {text} from './pictures.js';
+import {PAGE, SPLIT_VOTE, downloadScenario, field, linkTo, paste, playgroundTest, replaceText, splitVoteWith, typeOver, waitForResult,
+  waitForState} from './playground.js';
+
+const SECRET = 'hunter2-do-not-leak', SETTINGS = `election-timeout: 1700\ninitial-cluster-token: ${SECRET}\n`;
+const VALID = splitVoteWith({seed: 42}), INVALID = VALID.replace('"duration"', '"durashun"');
+
+const linkedText = async page => (await parseFragment(new URL(page.url()).hash))?.scenario;
+const waitUntilIdle = page => page.locator('#output[aria-busy=false]').waitFor({state: 'attached'});
+const waitForView = (page, view) => page.locator(`#${view}:not(.closed)`).waitFor();
+const stored = page => page.evaluate(() => JSON.stringify([location.href, history.state, window.name, {...sessionStorage}, {...localStorage}]));
+
+async function editorText(page) {
+  await waitUntilIdle(page);
+  if (!await page.locator('#download').isVisible()) await page.locator('#more').click();
+  return downloadScenario(page);
+}
+
+async function undo(page) {
+  await page.locator('#undo').click();
+  return editorText(page);
+}
+
+async function openRow(page, number) {
+  await page.locator('#show-cluster-test').click();
+  if (!await field(page, 'Settings file').inputValue()) await paste(page, SETTINGS);
+  await page.locator('.fault').nth(number).click();
+  await waitForResult(page);
+  return editorText(page);
+}
+
+/* ---- Undo ---- */
+
+playgroundTest('opening a row or an example can be undone, and the row stays out of the address', {}, async page => {
+  await replaceText(page, INVALID);
+  const row = await openRow(page, 0);
+  await typeOver(page, '"seed"', '   "seed"');
+  const editedRow = await editorText(page), otherRow = await openRow(page, 1);
+  assert.equal(page.url(), PAGE);
+  await page.locator('#shipped').selectOption('welcome');
+  await waitUntilIdle(page);
+  assert.equal(await linkedText(page), WELCOME);
+  for (const wanted of [otherRow, editedRow, row]) assert.deepEqual([await undo(page), page.url()], [wanted, PAGE]);
+  assert.equal(await undo(page), INVALID);
+  assert.deepEqual([await undo(page), await linkedText(page)], [SPLIT_VOTE, SPLIT_VOTE]);
+  for (let i = 0; i < 2; i++) await page.locator('.cm-content').press('Control+y');
+  assert.deepEqual([await editorText(page), page.url()], [row, PAGE]);
+  await page.locator('#copy').click();
+  await page.locator('#message').getByText('kept out of links').waitFor();
+});
+
+playgroundTest('opening a link in the same tab can be undone, and Back restores the text too', {}, async page => {
+  await replaceText(page, INVALID);
+  await page.goto(PAGE + linkTo(WELCOME));
+  await page.locator('.cm-content').getByText('my-cluster').waitFor();
+  await page.goBack();
+  assert.equal(await editorText(page), INVALID);
+  assert.deepEqual([await undo(page), await undo(page)], [WELCOME, INVALID]);
+});
+
+/* ---- Back and Forward ---- */
+
+playgroundTest('on a fresh page, Back returns to the table, and Forward to the edited row', {plain: true}, async page => {
+  await openRow(page, 0);
+  await page.locator('#edit').click();
+  await typeOver(page, '"seed"', '"sead"');
+  const edited = await editorText(page);
+  await page.goBack();
+  await waitForView(page, 'cluster-test');
+  await waitForState(page, 'done');
+  assert.equal(await field(page, 'Settings file').inputValue(), SETTINGS);
+  await page.goBack();
+  await waitForView(page, 'simulation');
+  assert.equal(await editorText(page), WELCOME);
+  for (const view of ['cluster-test', 'simulation']) {
+    await page.goForward();
+    await waitForView(page, view);
+  }
+  assert.deepEqual([await editorText(page), page.url()], [edited, PAGE]);
+});
+
+/* ---- reload ---- */
+
+for (const [kind, edit] of Object.entries({valid: VALID, invalid: INVALID, 'not even JSON': 'half a thought'}))
+  playgroundTest(`a reload keeps text that is ${kind}, and so does leaving the page`, {}, async page => {
+    await replaceText(page, edit);
+    for (const leaveAndReturn of [() => page.reload(), () => page.reload(), () => page.goto('about:blank').then(() => page.goBack())]) {
+      await leaveAndReturn();
+      assert.equal(await editorText(page), edit);
+      assert.equal(await linkedText(page), edit === VALID ? VALID : SPLIT_VOTE);
+      assert.equal(await page.locator('#errors li').first().isVisible(), edit !== VALID);
+    }
+  });
+
+playgroundTest('a reload keeps a row private, and keeps the form without its file', {plain: true}, async page => {
+  await page.locator('#show-cluster-test').click();
+  await field(page, 'Voters').fill('5');
+  const row = await openRow(page, 0);
+  await page.addInitScript(() => { if (window === top) globalThis.found = JSON.stringify({...sessionStorage}); });
+  await page.reload();
+  assert.deepEqual([await editorText(page), page.url()], [row, PAGE]);
+  assert.doesNotMatch(await page.evaluate(() => globalThis.found) + await stored(page), new RegExp(SECRET));
+  await page.locator('#copy').click();
+  assert.match(await text(page, '#message'), /kept out of links/);
+  await page.goBack();
+  await waitForView(page, 'cluster-test');
+  assert.deepEqual([await field(page, 'Voters').inputValue(), await field(page, 'Settings file').inputValue()], ['5', '']);
+});
+
+playgroundTest('settings in the editor are not stored while the page is open, nor after they were deleted', {}, async page => {
+  await replaceText(page, SETTINGS);
+  await page.reload();
+  assert.equal(await editorText(page), SETTINGS);
+  assert.doesNotMatch(await stored(page), new RegExp(SECRET));
+  await replaceText(page, VALID);
+  await page.addInitScript(() => { if (window === top) globalThis.found = JSON.stringify({...sessionStorage}); });
+  await page.reload();
+  assert.doesNotMatch(await page.evaluate(() => globalThis.found), new RegExp(SECRET));
+});
+
+const asksBeforeLeaving = page => page.evaluate(() => !dispatchEvent(new Event('beforeunload', {cancelable: true})));
+
+playgroundTest('the browser asks before it drops typed settings, or an edit that it refuses to store', {}, async page => {
+  await replaceText(page, INVALID);
+  await page.locator('#show-cluster-test').click();
+  await paste(page, SETTINGS);
+  assert.equal(await asksBeforeLeaving(page), false);
+  await page.keyboard.type('#');
+  assert.equal(await asksBeforeLeaving(page), true);
+  await field(page, 'Settings file').clear();
+  await page.evaluate(() => { Storage.prototype.setItem = () => { throw new DOMException('full'); }; });
+  assert.equal(await asksBeforeLeaving(page), true);
+});
