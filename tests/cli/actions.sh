@@ -106,6 +106,13 @@ check "  and without, the run is undecided and names it" "$(entry 5 crash '"lead
     '.exit_status == 6 and (.why | contains("wait_for_leader"))'
 check "  and if none comes, the fault never fired" "$(entry 5 crash '"all"'), $(entry 6 crash '"leader"' '"wait_for_leader": true')" \
     'any(.harms[]; .name == "fault-not-fired")'
+postponed="$(entry 5 crash '"leader"'), $(entry 5.1 crash '"leader"' '"wait_for_leader": true, "id": "x"')"
+check "an action on the same node as a postponed one waits for it" "$postponed, $(entry 5.2 restart '"same-as:x"')" \
+    '.exit_status == 0 and .actions[2].at_ms > .actions[1].at_ms and .actions[2].nodes == .actions[1].nodes'
+check "  but not if it was planned before it, and the hint is not about the leader" "$postponed, $(entry 5.05 restart '"same-as:x"')" \
+    '.exit_status == 6 and (.why | contains("had hit no node"))'
+run_timeline "$(entry 5 remove-node '"n2"'), $(entry 5.05 add-node '"n2"')" -v >"$folder/out"
+holds "a node that is added back right after its removal is removed only once" test "$(grep -c 'n2 was removed' "$folder/out")" = 1
 
 # ---- partitions that leave nodes out ----
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import {text} from './pictures.js';
 import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
-import {SPLIT_VOTE, choose, downloadScenario, goToTime, linkTo, picture, playgroundTest, splitVoteWith, typeOver,
+import {SPLIT_VOTE, choose, downloadScenario, goToTime, linkTo, native, picture, playgroundTest, splitVoteWith, typeOver,
   waitForResult} from './playground.js';
 
 const HEALTHY = {fragment: linkTo(WELCOME)};
@@ -122,6 +122,19 @@ playgroundTest('a second cut of a link is refused in the panel, and a repair res
   assert.equal((await scenarioOf(page)).timeline.length, 2);
   await choose(page, 'repair');
   assert.equal(await text(picture(page), '#cut'), 'n1 \u2194 n4');
+});
+
+playgroundTest('a link with loss is offered a repair, from either end', HEALTHY, async page => {
+  for (const [from, to, label] of [[1, 2, 'loss'], [2, 1, 'repair']]) {
+    await pickLink(page, from, to);
+    await choose(page, label);
+  }
+  assert.equal(await picture(page).locator('#faults').textContent(), '');
+});
+
+playgroundTest('a crash of the first leader and its start sweep to PASS, although other seeds elect later', HEALTHY, async page => {
+  for (const button of ['#crash-leader', '#start']) await press(page, button);
+  assert.equal(native(await downloadScenario(page), 'sweep', '--seeds', '1..50').judgement.word, 'PASS');
 });
 
 playgroundTest('a fault that waits for traffic is kept, and says so', HEALTHY, async page => {

@@ -26,7 +26,7 @@ after(async () => {
 /* Runs `raftsim plot` on the scenario, and returns the URL of the page that it wrote. */
 export function plot(scenario, ...flags) {
   const words = execFileSync(RAFTSIM, ['plot', scenario, '--out', folder, ...flags],
-    {cwd: top, encoding: 'utf8', env: {...process.env, PATH: '/nowhere'}}); // This PATH hides gnuplot.
+    {cwd: top, encoding: 'utf8', stdio: 'pipe', env: {...process.env, PATH: '/nowhere'}}); // This PATH hides gnuplot.
   return pathToFileURL(words.split('\n')[0]).href;
 }
 

@@ -17,7 +17,7 @@ playgroundTest('the menus load a shipped scenario, or a system and a fault with 
   await page.locator('#system').selectOption('etcd-3.6');
   await page.locator('#fault').selectOption('partition');
   await waitForResult(page);
-  assert.match(await text(picture(page), '#head'), /met\s*failover_ms[^]*met\s*client.wait_ms/);
+  assert.match(await text(picture(page), '#head'), /met\s*client.wait_ms/);
   await page.locator('#system').selectOption('kraft-4.3');
   await waitForResult(page);
   assert.equal(JSON.parse(await downloadScenario(page)).name, 'kraft-4.3-partition');

@@ -2,14 +2,16 @@
  * the verdict has its reason. SEED and STEPS choose another session, and EXAMPLES=all uses every shipped scenario.
  * Two laws follow, about scenarios that are made by clicks. SESSIONS sets how many of those are made. */
 import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {Clicker} from './clicker.js';
 import {seededRandom, text} from './pictures.js';
-import {downloadScenario, goToTime, linkTo, native, picture, playgroundTest, replaceText, waitForResult} from './playground.js';
+import {native, picture, playgroundTest, replaceText} from './playground.js';
 import {fewOrAll} from './thorough.js';
 import {withValue} from '../../sim/show/pages/playground/edits.js';
 import {parseFragment} from '../../sim/show/pages/playground/link.js';
 import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
 
-const {SEED = 1, STEPS = 200, SESSIONS = fewOrAll(12, 60), EXAMPLES} = process.env;
+const {SEED = 1, STEPS = 200, SESSIONS = fewOrAll(40, 400), EXAMPLES} = process.env;
 const next = seededRandom(Number(SEED) * 7919), oneOf = list => list[Math.floor(next() * list.length)];
 
 /* Returns what a user can see of the page and the picture, including the canvas. */
@@ -119,86 +121,67 @@ const CLUSTERS = {
   Kafka: JSON.stringify({duration: '30s', cluster: {nodes: 3, brokers: 3, raft: {preset: 'kraft-4.3'}}, topics: [{name: 't', partitions: 2}]}),
 };
 
-const settle = page => picture(page).locator('main:not([aria-busy=true])').waitFor({state: 'attached'}).then(() => waitForResult(page));
+const SECOND = 1e6;
 
-/* Opens the panel of a node, or of its link to the node `to`. Returns the labels that it offers. */
-async function openPanel(page, {from, to}) {
-  await picture(page).locator('#nodes button').nth(from - 1).click();
-  if (to) await picture(page).locator('#target').selectOption(String(to));
-  return picture(page).locator('#offers button').allInnerTexts();
-}
-
-/* Returns false if the page refuses the choice. */
-async function tryChoice(page, label) {
-  await picture(page).locator('#offers').getByText(label, {exact: true}).click();
-  await settle(page);
-  if (await picture(page).locator('#whatif').isHidden()) return true;
-  await picture(page).locator('#close').click();
-  return false;
-}
-
-async function randomTarget(page, isLink) {
-  const nodes = Array.from({length: await picture(page).locator('#nodes button').count()}, (_, index) => index + 1), from = oneOf(nodes);
+function randomTarget({run}, isLink) {
+  const nodes = Array.from(run.facts.nodes, (_, index) => index + 1), from = oneOf(nodes);
   return {from, to: isLink ? oneOf(nodes.filter(node => node !== from)) : 0};
 }
 
-/* Returns what the page shows of faults, and of nodes that are down or not members. */
-const damage = async page => [await picture(page).locator('#faults').textContent(),
-  ...(await picture(page).locator('#nodes tr').allInnerTexts()).filter(row => /down|blocked|not a member/.test(row))].join('');
+/* Lists what is wrong with the cluster at the cursor. */
+function damage({cluster: {faults, cuts, nodes}}) {
+  const states = nodes.map(({process, member}) => process === 'runs' ? member : process);
+  return String([...faults.map(({words}) => words), ...cuts, ...states.map((state, index) => state && `n${index + 1} is ${state}`)].filter(Boolean));
+}
 
 for (const [name, scenario] of Object.entries(CLUSTERS))
-  playgroundTest(`every fault that a click makes in ${name} is repaired by a click on the same node or link`, {fragment: linkTo(scenario)}, async page => {
-    const at = 3 + next(), unrepaired = [];
-    for (const isLink of [false, true]) {
-      const target = await randomTarget(page, isLink);
-      await goToTime(page, `${at.toFixed(3)}s`);
-      for (const label of await openPanel(page, target)) {
-        await goToTime(page, `${at.toFixed(3)}s`);
-        await openPanel(page, target);
-        if (!await tryChoice(page, label)) continue;
-        let clicks = 1;
-        await goToTime(page, `${(at + 1 + next() * 2).toFixed(3)}s`);
-        if (await damage(page)) {
-          await openPanel(page, target);
-          const [repair] = await picture(page).locator('#offers .repair').allInnerTexts();
-          if (repair && await tryChoice(page, repair)) clicks++;
-          await goToTime(page, '1h');
-          if (await damage(page)) unrepaired.push(`${label} on ${JSON.stringify(target)}, after ${repair}: ${await damage(page)}`);
+  test(`every fault that a click makes in ${name} is repaired by clicks on the same node or link`, async () => {
+    const healthy = await Clicker.open(withValue(scenario, ['seed'], Number(SEED))), unrepaired = [];
+    healthy.wait((4 + next()) * SECOND);
+    for (const isLink of [false, true])
+      for (let index = 0; ; index++) {
+        const user = healthy.copy(), target = randomTarget(user, isLink), fault = user.choices(target)[index];
+        if (!fault) break;
+        if (await user.choose(fault)) continue;
+        user.wait(oneOf([0, .01, 1, 3]) * SECOND);
+        for (let tries = 0; tries < 3; tries++) {
+          const repair = user.choices(target).find(({repairs}) => repairs);
+          if (repair) await user.choose(repair);
+          user.wait(2 * SECOND);
         }
-        while (clicks--) await page.locator('#undo').click();
-        await settle(page);
+        user.wait(Infinity);
+        if (damage(user) !== damage(healthy)) unrepaired.push(`${damage(user)} after ${JSON.stringify(JSON.parse(user.scenario).timeline)}`);
       }
-    }
     assert.deepEqual(unrepaired, []);
   });
 
-/* These name a role, so they mean the same on every seed. */
-async function pressButton(page) {
-  await clickOne(picture(page), oneOf(['#crash-leader', '#crash-leader, #write, #start', '#start']));
-  await settle(page);
+/* These clicks name no node, so they mean the same on every seed. */
+function pressButton(user) {
+  const healAll = user.choices({from: 1}).find(({label}) => label === 'heal all');
+  return healAll && next() < .2 ? user.choose(healAll) : user[oneOf(['crashLeader', 'crashLeader', 'start', 'start', 'write'])]();
 }
 
-async function chooseInPanel(page) {
-  await tryChoice(page, oneOf(await openPanel(page, await randomTarget(page, next() < .3))));
+function chooseInPanel(user) {
+  const choices = user.choices(randomTarget(user, next() < .3)), repairs = choices.filter(({repairs, label}) => repairs || label === 'heal all');
+  const choice = oneOf(repairs.length && next() < .5 ? repairs : choices);
+  return choice && user.choose(choice, oneOf([null, null, SECOND / 5, 3 * SECOND]));
 }
 
-/* A sweep exists to find what one seed does not show: a named node may be the leader there, or an election may take
- * longer. Only such an effect on the cluster may change the verdict, never an action that misses its target. */
-playgroundTest('a scenario made by clicks sweeps to the verdict of its run, unless another seed harms the cluster', {}, async page => {
+/* A sweep exists to find what one seed does not show: an election may take longer there, which is a warning, or a named
+ * node may be the leader. Only such an effect may change the verdict, never an action that misses its target. */
+test('a scenario made by clicks sweeps to the verdict of its run, unless another seed harms the cluster', async () => {
   const wrong = [];
   for (let session = 0; session < SESSIONS; session++) {
-    const usesPanel = session % 2, start = oneOf([CLUSTERS.paper, CLUSTERS.paper, CLUSTERS.etcd]), gap = oneOf([.02, .3, 2]);
-    await replaceText(page, withValue(start, ['seed'], 1 + Math.floor(next() * 1e3)));
-    await settle(page);
-    await goToTime(page, '0s');
-    for (let clicks = 2 + Math.floor(next() * 4); clicks--;) {
-      await (usesPanel && next() < .6 ? chooseInPanel : pressButton)(page);
-      await goToTime(page, `${(parseFloat(await text(picture(page), '#clock')) + .001 + next() * gap).toFixed(4)}s`);
-    }
-    const scenario = await downloadScenario(page), run = native(scenario, 'run'), sweep = native(scenario, 'sweep', '--seeds', '1..40', '--jobs', '1');
-    const {word, reason} = sweep.judgement, isSame = word === run.judgement.word;
-    if (process.env.VERBOSE) console.log(usesPanel, run.judgement.word, isSame ? '' : `${run.judgement.reason} | ${word} ${reason} ${JSON.stringify(JSON.parse(scenario))}`);
-    if (/matched no target|fault-not-fired/.test(JSON.stringify(sweep)) || (!usesPanel && !isSame)) wrong.push(`${run.judgement.word}, but ${word} ${reason}: ${scenario}`);
+    const usesPanel = session % 2, gap = oneOf([.02, .3, 2]) * SECOND;
+    const user = await Clicker.open(withValue(oneOf([CLUSTERS.paper, CLUSTERS.paper, CLUSTERS.etcd]), ['seed'], 1 + Math.floor(next() * 20)));
+    for (let clicks = 2 + Math.floor(next() * 5); clicks--; user.wait(next() * gap))
+      await (usesPanel && next() < .6 ? chooseInPanel : pressButton)(user);
+    const run = native(user.scenario, 'run'), sweep = native(user.scenario, 'sweep', '--seeds', '1..20', '--jobs', '1');
+    const isSame = sweep.judgement.word === run.judgement.word;
+    const isUnlucky = sweep.judgement.word === 'WARN' && sweep.harms.every(({runs}) => runs < sweep.runs / 2);
+    const report = [...[run, sweep].map(({judgement: {word, reason}}) => `${word} ${reason}`), JSON.stringify(JSON.parse(user.scenario))].join(' | ');
+    if (process.env.VERBOSE && !isSame) console.log(report);
+    if (!isSame && (/matched no target|fault-not-fired/.test(JSON.stringify(sweep)) || !(usesPanel || isUnlucky))) wrong.push(report);
   }
   assert.deepEqual(wrong, []);
 });

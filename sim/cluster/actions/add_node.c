@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/faults.h"
 #include "sim/cluster/world/members.h"
 
 struct add {
@@ -68,10 +69,27 @@ static bool aim(struct world *world, struct deed *deed)
     return deed_aim_as_given(world, deed) && resolve_asked(world, deed, &asked);
 }
 
+/* A removal notices its success only at its next look. By then the node may be a member again, and
+ * would be removed a second time. */
+static void end_completed_removals(struct world *world, uint32_t id)
+{
+    const struct fault_query query = {
+        .running = true, .node = id, .effects = EFFECT(REMOVES_MEMBER)};
+    for (const struct deed *removal = NULL;
+         (removal = fault_next(&world->state, &query, removal));) {
+        bool is_complete = !action_does(removal->action, EFFECT(ADDS_MEMBER));
+        for (uint32_t other = 0; (other = raft_set_next(&removal->nodes, other));)
+            is_complete &= !members_have(&world->state.members, other);
+        if (is_complete)
+            deed_end(world, removal->number);
+    }
+}
+
 static void begin(struct world *world, struct deed *deed)
 {
     struct raft_set asked = {{0}};
     resolve_asked(world, deed, &asked);
+    deed_each(world, deed, end_completed_removals);
     deed_each(world, deed, members_start);
     ask_first(world, deed, &asked);
     deed_wake_at(world, deed, world->state.now_ns);

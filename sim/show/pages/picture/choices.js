@@ -17,25 +17,35 @@ function nodeChoice(offer, node) {
 /* Returns true if the fault was aimed at the link between the two nodes, in either direction. */
 const hitsLink = ({from, to}, a, b) => (from.includes(a) && to.includes(b)) || (from.includes(b) && to.includes(a));
 
-/* Returns true if the latest membership change that was requested for the node is its removal. */
-const isRemovedAt = ({facts}, node, time) => facts.faults.findLast(({action, at, nodes}) =>
-  ['add-node', 'remove-node'].includes(action) && at <= time && nodes.includes(node))?.action === 'remove-node';
+/* Returns the repairs that change the node's membership. A node may refuse to start after it has lost its disk, as etcd
+ * does; it must be removed first. */
+function membershipRepairs(run, {time, nodes, faults}, node) {
+  const latest = run.facts.faults.findLast(({action, at, nodes: hit}) =>
+    ['add-node', 'remove-node', 'wipe', 'destroy'].includes(action) && at <= time && hit.includes(node));
+  if (!latest || latest.action === 'add-node') return [];
+  const choice = (label, action, help) => [{label, help, action: {do: action, node: nodeName(run, node)}, repairs: true}];
+  if (latest.action === 'remove-node') return choice('add back', 'add-node', 'adds the node to the cluster again, as a voter');
+  const staysDown = nodes[node - 1].process === 'down' && !faults.some(fault => fault.nodes.includes(node));
+  return staysDown && offerNamed(run, 'remove-node')
+    ? choice('remove, to add it back', 'remove-node', 'a node that has lost its disk must join as a new member') : [];
+}
 
 /* Returns the repairs that suit the target's state. */
-function repairChoices(run, {time, nodes, cuts, faults}, {from, to}) {
+function repairChoices(run, cluster, {from, to}) {
+  const {nodes, cuts, faults} = cluster, membership = to ? [] : membershipRepairs(run, cluster, from);
   const name = nodeName(run, from), own = faults.filter(fault => fault.nodes.includes(from));
   const ends = repair => ({action}) => offerNamed(run, repair).ends.includes(action), crash = own.find(ends('restart'));
-  const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to))), isRemoved = !to && isRemovedAt(run, from, time);
+  const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to)));
   const repairs = to ? [[isCut || faults.some(fault => hitsLink(fault, from, to)), 'repair', 'heal', [name, nodeName(run, to)]]] : [
-    [nodes[from - 1].process === 'down' && (crash || !(own.length || isRemoved)), crash ? 'start' : 'restart', 'restart',
+    [nodes[from - 1].process === 'down' && (crash || !(own.length || membership.length)), crash ? 'start' : 'restart', 'restart',
       crash?.id && crash.nodes.length === 1 ? `same-as:${crash.id}` : name],
     [own.some(ends('resume')), 'resume', 'resume', name],
     [isCut, 'reconnect', 'reconnect', name],
-    [own.some(fault => ends('heal')(fault) && !['restart', 'resume', 'reconnect'].some(repair => ends(repair)(fault))), 'heal', 'heal', name],
+    [own.some(fault => ends('heal')(fault) && !fault.to.length && !['restart', 'resume', 'reconnect'].some(repair => ends(repair)(fault))),
+      'heal', 'heal', name],
   ];
-  const addBack = {label: 'add back', help: 'adds the node to the cluster again, as a voter', action: {do: 'add-node', node: name}, repairs: true};
   return [...repairs.filter(([suits]) => suits).map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true})),
-    ...isRemoved ? [addBack] : []];
+    ...membership];
 }
 
 /* Returns the choice that starts the node that last crashed or stopped, with that `node`, or undefined. */
@@ -55,7 +65,10 @@ function faultChoices(run, {nodes}, {from, to}) {
 }
 
 function choicesFor(run, time, target) {
-  const cluster = clusterAt(run, time), healAll = {...choiceOf(offerNamed(run, 'heal')), label: 'heal all'};
+  const cluster = clusterAt(run, time);
+  /* A new address affects all links to its node, so a heal of that node alone does not end it. */
+  const repairs = !target.to && cluster.faults.some(({nodes, to}) => nodes.includes(target.from) && to.length);
+  const healAll = {...choiceOf(offerNamed(run, 'heal')), label: 'heal all', repairs};
   return [...repairChoices(run, cluster, target), ...faultChoices(run, cluster, target), ...cluster.faults.length ? [healAll] : []];
 }
 

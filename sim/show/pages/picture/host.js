@@ -80,13 +80,21 @@ async function showPage(scene, {html, isNew}) {
 
 /* ---- changing the scenario ---- */
 
-/* With another seed, a clicked node may be down already, or a clicked message may not be sent, so the action is
- * optional. A crash of the leader waits for its target, and must happen on every seed. */
-const forAnySeed = entry => entry.wait_for_leader && entry.do === 'crash' ? entry : {...entry, optional: true};
+/* Makes a change mean the same with other seeds. There, a clicked node may be down already, or a clicked message may not
+ * be sent, so the action is optional. A crash of the leader must happen on every seed, but may wait for an election and
+ * hit another node. A heal would then miss it, so each such crash that the heal ends gets a heal of its own. */
+function forAnySeed(run, change) {
+  const {entry, at, edits = []} = change;
+  if (entry.wait_for_leader && entry.do === 'crash') return change;
+  const isHealed = node => entry.do === 'heal' && [entry.node].flat().some(name => name === 'all' || name === nodeName(run, node));
+  const heals = clusterAt(run, at).faults.filter(({id, nodes}) => /^crash-\d+$/.test(id) && nodes.every(isHealed))
+    .map(({id}) => [['timeline', Infinity], {at: formatExactTime(at + 1), do: 'heal', node: `same-as:${id}`, optional: true}]);
+  return {...change, entry: {...entry, optional: true}, edits: [...edits, ...heals]};
+}
 
 /* Has the playground run the changed scenario. Keeps the change if it does something, and otherwise returns why not. */
 async function changeScenario(scene, change, plays) {
-  const {html, refusal, note = ''} = await askPlayground({try: {...change, entry: forAnySeed(change.entry)}});
+  const {html, refusal, note = ''} = await askPlayground({try: forAnySeed(scene.run, change)});
   if (!html) return refusal;
   const page = await readPage(html), {idle} = page.run.facts.whatIf;
   if (idle && !idle.waiting) return `That would change nothing, because ${idle.because}.`;
