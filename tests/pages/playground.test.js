@@ -152,11 +152,18 @@ playgroundTest('an endless scenario shows progress, can be stopped, and leaves t
   await waitForResult(page);
 });
 
-playgroundTest('a long run reports each phase, and no stale time left', {ready: false}, async page => {
+playgroundTest('a long run reports each phase, and no stale time left', {}, async page => {
   await page.evaluate(() => { globalThis.setTimeout = () => 0; }); // A slow machine must not reach the time limit.
-  await replaceText(page, WELCOME.replace('10s', '5h').replace('"nodes": 5', '"nodes": 9'));
-  await page.locator('#progress').getByText(/of .* recorded for the page/).waitFor();
-  await page.locator('#progress').getByText('preparing the result').waitFor({state: 'attached'});
+  const afterRecording = page.locator('#progress').evaluate(line => new Promise(resolve => {
+    let wasRecording = false;
+    new MutationObserver(() => {
+      const isRecording = /of .* recorded for the page/.test(line.textContent);
+      if ((wasRecording && !isRecording) || line.parentNode.hidden) resolve([wasRecording, line.textContent]);
+      wasRecording = isRecording;
+    }).observe(line.parentNode, {childList: true, subtree: true, attributes: true});
+  }));
+  await replaceText(page, WELCOME.replace('10s', '3h').replace('"nodes": 5', '"nodes": 9'));
+  assert.deepEqual(await afterRecording, [true, 'plot: preparing the result']);
 });
 
 playgroundTest('an endless scenario is stopped at the time limit', {ready: false}, async page => {

@@ -144,7 +144,7 @@ for (const [name, scenario] of Object.entries(CLUSTERS))
         if (!fault) break;
         if (await user.choose(fault)) continue;
         user.wait(oneOf([0, .01, 1, 3]) * SECOND);
-        for (let tries = 0; tries < 3; tries++) {
+        for (let tries = 0; tries < 4; tries++) { // A destroyed etcd node is healed, removed, added and restarted.
           const repair = user.choices(target).find(({repairs}) => repairs);
           if (repair) await user.choose(repair);
           user.wait(2 * SECOND);

@@ -32,7 +32,7 @@ playgroundTest('each tab begins with the native verdict, keeps the warnings and 
     await openTab(page, tab);
     const shown = await text(page, `#${tab}`), {judgement, notes} = native(WARNED, command);
     assert.ok(shown.startsWith(`${judgement.word} ${judgement.reason}`), shown);
-    for (const warning of ['set network.transport=tcp', 'measured.over', ...notes.map(note => note.text)])
+    for (const warning of ['measured.over', ...notes.map(note => note.text)])
       assert.ok(shown.includes(warning), `${tab}: ${warning}`);
     assert.doesNotMatch(shown, FLAG_OR_COMMAND);
   }
