@@ -624,7 +624,7 @@ static void json_add_summary(const struct drawing *drawing, const char *command,
     last_us = max_u64(last_us, time_since_origin_us(drawing, incident->end.at_ns));
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"), KEY("settings", ""), KEY("judged", ""),
              KEY("verdict", summary_with_caveats(incident)),
-             KEY("gist", describe_recovery(incident)),
+             KEY("findings", describe_recovery(incident)),
              KEY("passed", (bool)!diagnosis_is_inconclusive(incident)), KEY("replay", command),
              KEY("origin", json_number(drawing->origin_ns / NS_PER_MS)),
              KEY("end", json_number(last_us + incident->election_ns / NS_PER_US)),

@@ -171,37 +171,6 @@ static const char *drawn_text(const struct campaign_start *start)
                    str_span(start->low * start->unit_ns), str_span(start->high * start->unit_ns)));
 }
 
-/* Since when the timer had run: what set it going. The words follow the node's name. */
-static const char *restart_text(const struct explain *explain, uint32_t campaign)
-{
-    const struct campaign_start *start = &explain->watch->starts[campaign];
-    const struct restart *restart = &start->restart;
-    const char *at = str_at(restart->at_ns);
-    switch (restart->how) {
-    case RESTART_STARTED:
-        return str("had not heard from a leader since it started at %s.", at);
-    case RESTART_HEARD:
-        return str(start->fetch_timeout ? "had fetched nothing from %s since %s."
-                                        : "had last heard from %s at %s.",
-                   name_of(explain, restart->who), at);
-    case RESTART_VOTED:
-        return str("had voted for %s at %s and had not heard from a leader since.",
-                   name_of(explain, restart->who), at);
-    case RESTART_REFUSED:
-        return str("had shortened its timeout at %s, when it rejected %s for having an older log.",
-                   at, name_of(explain, restart->who));
-    case RESTART_TERM:
-        return translated(
-            explain, "had entered a new term at %s and had not heard from a leader since.", at);
-    case RESTART_STEPPED_DOWN:
-        return str("had stepped down as leader at %s and had not heard from a new leader since.",
-                   at);
-    case RESTART_CAMPAIGN:
-        return str("had started its previous campaign at %s.", at);
-    }
-    return "";
-}
-
 /* The line of the scenario that made the node campaign. */
 static const char *forced_text(const struct explain *explain, const struct campaign *campaign)
 {
@@ -216,7 +185,8 @@ bool is_forced(const struct campaign *campaign)
     return campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
 }
 
-bool timer_expired_on_schedule(const struct explain *explain, uint32_t at)
+/* Returns true if the timer expired neither earlier nor later than was drawn. */
+static bool timer_expired_on_schedule(const struct explain *explain, uint32_t at)
 {
     enum { SLACK = 32 };
     const struct campaign_start *start = &explain->watch->starts[at];
@@ -249,12 +219,6 @@ static const char *deviation_text(const struct explain *explain, uint32_t at)
     return IF(deed, "%s's clock was wrong%s.", node, because_of_fault_text(explain, deed));
 }
 
-const char *timer_duration_text(const struct explain *explain, uint32_t at)
-{
-    return JOIN(" ", name_of(explain, explain->page.campaigns[at].node), restart_text(explain, at),
-                deviation_text(explain, at));
-}
-
 uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t at)
 {
     const struct campaign_start *calls = explain->watch->starts;
@@ -268,21 +232,36 @@ const char *timeout_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
-    const char *node = name_of(explain, campaign->node);
-    if (campaign->trigger == TRIGGER_FORCED)
-        return str("The scenario forced %s to campaign at %s%s.", node, str_at(campaign->at_ns),
-                   forced_text(explain, campaign));
-    if (campaign->trigger == TRIGGER_TRANSFER)
-        return str("%s campaigned at %s because the leader %s.", node, str_at(campaign->at_ns),
-                   scenario_is_kraft(explain->page.scenario) ? "had announced its resignation"
-                                                             : "was transferring leadership to it");
-    bool is_explained = *deviation_text(explain, at) || timer_expired_on_schedule(explain, at);
-    return SENTENCES(
-        str("%s reached its %s at %s.", node, timeout_name(start), str_at(campaign->at_ns)),
-        IF(is_explained || start->polled, "That timeout was %s.", drawn_text(start)),
-        timer_duration_text(explain, at),
-        IF(start->polled && !is_explained,
-           "This timer fires periodically, and heartbeats do not reset it."));
+    if (is_forced(campaign) || start->after_prevote || start->made_up)
+        return "";
+    const char *deviation = deviation_text(explain, at);
+    bool is_explained = *deviation || timer_expired_on_schedule(explain, at);
+    return SENTENCES(str("%s reached its %s%s.", name_of(explain, campaign->node),
+                         start->backed_off ? "back-off" : timeout_name(start),
+                         IF(is_explained, " of %s",
+                            start->backed_off ? str_span(start->drawn) : drawn_text(start))),
+                     deviation,
+                     IF(start->polled && !is_explained,
+                        "This timer fires periodically, and heartbeats do not reset it."));
+}
+
+/* Returns words such as "After 1.2 s without hearing from n1, ", or "". */
+static const char *occasion_text(const struct explain *explain, uint32_t at)
+{
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
+    uint32_t first = first_campaign_of_timeout(explain, at);
+    const struct campaign *opening = &explain->page.campaigns[first];
+    if (opening->trigger == TRIGGER_FORCED)
+        return str("Forced by the scenario%s, ", forced_text(explain, opening));
+    if (opening->trigger == TRIGGER_TRANSFER)
+        return "As the leader's successor, ";
+    if (start->made_up)
+        return "While catching up on missed ticks, ";
+    return IF(explain->watch->starts[first].restart.how == RESTART_HEARD && start->heard &&
+                  start->heard == explain->watch->starts[first].restart.who,
+              "After %s without hearing from %s, ", str_span(campaign->at_ns - start->heard_ns),
+              name_of(explain, start->heard));
 }
 
 /* ---- what came of it ---- */
@@ -361,12 +340,6 @@ static const char *refusals_text(const struct explain *explain, uint32_t at)
     return strs_join(sentences, " ");
 }
 
-uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode)
-{
-    const uint64_t *at = map_find(&explain->watch->by_term, episode->term << 1, episode->leader);
-    return at ? explain->watch->starts[*at].committed_ns : 0;
-}
-
 const char *failure_words(enum failure failure)
 {
     static const char *const words[FAILURE_COUNT] = {
@@ -384,78 +357,18 @@ const char *failure_words(enum failure failure)
     return words[failure];
 }
 
-static bool was_refused_by_leader(const struct explain *explain, uint32_t at)
-{
-    const struct campaign_start *start = &explain->watch->starts[at];
-    for (uint32_t i = start->first; i < start->first + start->count; i++) {
-        const struct watched_vote *ballot = &explain->watch->ballots[i];
-        if (leads_itself(vote_request_outcome(&explain->page.campaigns[at], ballot), ballot) &&
-            ballot->heard_ns <= explain->page.campaigns[at].ended_ns)
-            return true;
-    }
-    return false;
-}
-
-const char *campaign_failure_words(const struct explain *explain, uint32_t at)
-{
-    static const char *const words[] = {
-        [STOP_DOWN] = "the candidate went down",
-        [STOP_PAUSE] = "the candidate was paused",
-        [STOP_DISK] = "the candidate was blocked by its disk",
-        [STOP_SLOW] = "the candidate was blocked",
-    };
-    enum failure failure = explain->page.campaigns[at].failure;
-    enum stop stop = explain->watch->starts[at].stop;
-    if (failure == FAILURE_UNREACHABLE && was_refused_by_leader(explain, at))
-        return "too few besides the leader answered";
-    return failure == FAILURE_STOPPED && stop ? words[stop] : failure_words(failure);
-}
-
-/* Its end, where it did not win. */
-static const char *failure_text(const struct explain *explain, uint32_t at)
-{
-    const struct campaign *campaign = &explain->page.campaigns[at];
-    if (campaign->ended)
-        return str("The campaign failed at %s because %s.", str_at(campaign->ended_ns),
-                   translated_phrase(explain, campaign_failure_words(explain, at)));
-    return "The campaign was still in progress when the run ended.";
-}
-
+/* Returns a predicate such as "won with 3 of 5" or "got only 1 of 3". */
 static const char *votes_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    struct raft_set voters = votes_of(explain, at);
-    uint32_t count = raft_set_count(&voters), needed = campaign->voters / 2 + 1;
+    const struct raft_set voters = votes_of(explain, at);
+    uint32_t count = raft_set_count(&voters);
     /* A simple majority is not all that counts: a joint configuration needs two, and a voter's late
      * answer to an earlier pre-vote may stand for its present one. */
-    bool is_simple = (count >= needed) == campaign->won;
-    if (!is_simple && campaign->won)
-        return "";
-    if (campaign->won && campaign->voters == 1)
-        return "and won, as the only voter";
-    const char *result = is_simple ? str("and %s %u of %u", campaign->won ? "won with" : "got only",
-                                         count, campaign->voters)
-                                   : str("and got %s", str_counted(count, "vote"));
-    bool only_own = count == 1 && raft_set_has(&voters, campaign->node);
-    return JOIN(" ", result,
-                IF(count, "(%s)", only_own ? "its own" : names_text(explain, &voters)));
-}
-
-/* Which timeout brought it here, where nothing else has said so. */
-static const char *again_text(const struct explain *explain, uint32_t at)
-{
-    const struct campaign *campaign = &explain->page.campaigns[at];
-    uint32_t episode = campaign->episode;
-    bool first = episode != UINT32_MAX && explain->page.episodes[episode].campaign_first == at;
-    if (first || is_forced(campaign) || explain->watch->starts[at].after_prevote)
-        return "";
-    const struct campaign_start *start = &explain->watch->starts[at];
-    if (start->made_up)
-        return ", while catching up on missed ticks,";
-    if (start->backed_off)
-        return str(", after a back-off of %s,", str_span(start->drawn));
-    return str(", after a %stimeout of %s,", start->fetch_timeout ? "fetch " : "",
-               str_span(start->drawn * start->unit_ns));
+    if ((count > campaign->voters / 2) != campaign->won)
+        return campaign->won ? "won" : str("got %s", str_counted(count, "vote"));
+    return str("%s %u of %u%s", campaign->won ? "won with" : "got only", count, campaign->voters,
+               IF(count > 1 && !is_brief(explain), " (%s)", names_text(explain, &voters)));
 }
 
 /* What held up the vote that completed the quorum. */
@@ -472,37 +385,22 @@ static const char *deciding_text(const struct explain *explain, uint32_t at)
 
 const char *campaign_text(const struct explain *explain, uint32_t at)
 {
+    static const char *const stops[] = {[STOP_NONE] = "",
+                                        [STOP_DOWN] = "The candidate went down.",
+                                        [STOP_PAUSE] = "The candidate was paused.",
+                                        [STOP_DISK] = "The candidate was blocked by its disk.",
+                                        [STOP_SLOW] = "The candidate was blocked."};
     const struct campaign *campaign = &explain->page.campaigns[at];
-    const char *request =
-        str("At %s%s %s asked for %s.", str_at(campaign->at_ns), again_text(explain, at),
-            name_of(explain, campaign->node),
-            JOIN(" ", campaign->prevote ? "pre-votes" : "votes", votes_text(explain, at)));
-    if (!campaign->won)
-        return SENTENCES(request, refusals_text(explain, at), failure_text(explain, at));
-    return SENTENCES(request,
-                     campaign->prevote
-                         ? str("%s became a candidate.", name_of(explain, campaign->node))
-                         : str("%s became leader at %s.", name_of(explain, campaign->node),
-                               str_at(campaign->ended_ns)),
-                     deciding_text(explain, at));
-}
-
-const char *lock_sleep_text(const struct explain *explain, uint32_t at)
-{
-    const struct episode *episode = &explain->page.episodes[at];
-    for (uint32_t i = episode->campaign_count; i-- > 0;) {
-        const struct campaign *won = &explain->page.campaigns[episode->campaign_first + i];
-        for (size_t k = 0; won->won && !won->prevote && k < explain->watch->lock_failure_count;
-             k++) {
-            const struct record *failure = &explain->watch->lock_failures[k];
-            if (failure->node == won->node && failure->at_ns < won->ended_ns &&
-                won->ended_ns - failure->at_ns < failure->value)
-                return str("%s could not commit its lock at %s, because it had been deposed, so it "
-                           "slept for %s (lock_retry). It was elected again at %s, but served no "
-                           "clients while it slept.",
-                           name_of(explain, won->node), str_at(failure->at_ns),
-                           str_duration(failure->value), str_at(won->ended_ns));
-        }
-    }
-    return "";
+    const char *request = str(
+        "%s%s asked for %s, and %s", occasion_text(explain, at), name_of(explain, campaign->node),
+        campaign->prevote ? "pre-votes"
+                          : translated(explain, "votes in term %" PRIu64, campaign->term),
+        votes_text(explain, at));
+    if (campaign->won)
+        return SENTENCES(
+            str("%s after %s.", request, str_span(campaign->ended_ns - campaign->at_ns)),
+            deciding_text(explain, at));
+    return SENTENCES(str("%s.", request), refusals_text(explain, at),
+                     campaign->failure == FAILURE_STOPPED ? stops[explain->watch->starts[at].stop]
+                                                          : "");
 }

@@ -74,33 +74,16 @@ const char *answers_text(const struct explain *explain, const struct answers *an
 
 /* Returns the campaign that started the term, or NULL. */
 const struct campaign *first_campaign_of_term(const struct explain *explain, uint64_t term);
-/* Returns when the leader elected in the outage first committed, or 0 if that is unknown. */
-uint64_t first_commit_ns(const struct explain *explain, const struct episode *outage);
 /* Returns a clause that says why a campaign or term failed, such as "the vote was split". */
 const char *failure_words(enum failure failure);
-/* Like failure_words, but for one campaign, so the clause can name what stopped the candidate. */
-const char *campaign_failure_words(const struct explain *explain, uint32_t campaign);
 /* Returns true if the scenario or a leadership transfer started the campaign, not a timeout. */
 bool is_forced(const struct campaign *campaign);
-/* Describes which timeout expired, and when the candidate last heard from the leader. */
+/* Says which timeout expired. Returns "" if something else started the campaign. */
 const char *timeout_text(const struct explain *explain, uint32_t campaign);
-/* Describes when the candidate's election timer started, and why it ran longer or shorter than the
- * randomly chosen timeout. */
-const char *timer_duration_text(const struct explain *explain, uint32_t campaign);
-/* Returns true if a timeout started the campaign, and the timer expired neither earlier nor later
- * than its randomly chosen duration. */
-bool timer_expired_on_schedule(const struct explain *explain, uint32_t campaign);
 /* One election timeout can start several campaigns in a row, such as a pre-vote and then a vote.
  * Returns the index of the first campaign in the series that `campaign` belongs to. */
 uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campaign);
-/* Returns an explanation if KRaft's vote was split in this outage because two fetch timeouts
- * expired together. */
-const char *split_vote_text(const struct explain *explain, uint32_t outage_index);
 /* Describes the votes that a campaign got and missed, and how it ended. */
 const char *campaign_text(const struct explain *explain, uint32_t campaign);
-
-/* Names the last leader of outage `at` that was elected while it slept after a failed attempt at
- * its lock. Returns "" if there is none. */
-const char *lock_sleep_text(const struct explain *explain, uint32_t at);
 
 #endif

@@ -25,24 +25,21 @@ const struct message_wait *ignore_delay_if_partitioned(const struct explain *exp
 const char *delay_phrase_text(const struct explain *explain, const struct message_wait *wait);
 /* Returns a full sentence about the delayed message. Returns "" if `wait` is NULL. */
 const char *delayed_message_text(const struct explain *explain, const struct message_wait *wait);
-/* The same without the full stop. */
-const char *delayed_message_clause(const struct explain *explain, const struct message_wait *wait);
 
-/* Explains how TCP affected the outage: describes the failed connection attempts, or else the
- * delayed message that cost a healthy leader its leadership, or else one that the new leader waited
- * for. */
-const char *connections_summary(const struct explain *explain, uint32_t outage_index);
-/* Adds lines on the delayed messages between the old leader and the voters at the start of the
- * outage, at most one per voter. */
-void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
-                                struct lines *lines);
-/* Adds lines on the delayed messages that slowed the new leader's first commit, at most one per
- * voter. */
-void add_new_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
-                                struct lines *lines);
+enum { WAITS_SHOWN = 4 };
+/* Delayed or lost messages between a leader and its voters, at most one per voter. */
+struct found_delays {
+    const struct message_wait *items[WAITS_SHOWN];
+    uint32_t count;
+};
+/* Returns those of the old leader at the start of the outage. */
+struct found_delays delays_of_lost_leader(const struct explain *explain, uint32_t outage_index);
+/* Returns those that slowed the new leader's first commit at the end of the outage. */
+struct found_delays delays_of_new_leader(const struct explain *explain, uint32_t outage_index);
+
+/* Returns a clause such as "n1 could not dial n2 (bad certificate)" for a RECORD_DISCONNECTED. */
+const char *disconnect_text(const struct explain *explain, const struct record *disconnect);
 /* Lists the messages that are currently delayed, and the dials that have failed so far. */
 void add_current_delay_lines(const struct explain *explain, struct lines *lines);
-/* Lists the dials and connections that failed during the run, and the longest message delay. */
-struct lines connection_lines(const struct explain *explain);
 
 #endif

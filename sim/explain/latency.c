@@ -103,10 +103,8 @@ const char *latency_text(const struct explain *explain, uint32_t finding_index)
     uint32_t leader = longest_leader_in_window(explain, finding->expectation->window, &since_ns),
              best = leader;
     const struct client_plan *client = scenario->clients;
-    const char *missed = str("%s was %s, but the scenario expects %s.", finding->expectation->text,
-                             finding->got_text, finding->bound->text);
     if (!leader || !scenario->client_count)
-        return missed;
+        return "";
     struct round_trips trips = round_trips_of(explain, client, leader), best_trips = trips;
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
         struct round_trips other = round_trips_of(explain, client, id);
@@ -117,8 +115,7 @@ const char *latency_text(const struct explain *explain, uint32_t finding_index)
     }
     uint64_t write_ns =
         distribution_median(&scenario->fsync) * syncs_of_entries(&scenario->nodes[leader].host);
-    return SENTENCES(missed,
-                     str("%s had been the leader since %s. Its round-trip time is %s.",
+    return SENTENCES(str("%s had been the leader since %s. Its round-trip time is %s.",
                          name_of(explain, leader), str_at(since_ns), round_trips_text(&trips)),
                      IF(best != leader, "From %s it would be %s.", name_of(explain, best),
                         round_trips_text(&best_trips)),

@@ -2,7 +2,6 @@
 
 #include "sim/base/object.h"
 #include "sim/explain/lines.h"
-#include "sim/scenario/epochs.h"
 #include "sim/scenario/file_edits.h"
 
 enum { COMMAND_COLUMN = 6, TEXT_COLUMN = 13 };
@@ -51,9 +50,7 @@ void lines_print(const struct page *page, struct lines lines)
 {
     for (uint32_t i = 0; i < lines.count; i++) {
         const struct labelled_line *line = &lines.items[i];
-        const char *label =
-            str("  %s", line->names_term ? translate_raft_terms(page->scenario, line->label).text
-                                         : shown_label(line->label));
+        const char *label = str("  %s", shown_label(line->label));
         bool is_number = *line->label && !line->label[strspn(line->label, "0123456789")];
         const char *hint = page->doc->format == DOC_TEXT ? line->hint : NULL;
         if (line->command)

@@ -1,6 +1,5 @@
 #include "sim/explain/long_wait.h"
 
-#include "sim/base/str.h"
 #include "sim/observe/harms/outages.h"
 
 uint64_t leaderless_ns_during(const struct run *run, struct interval time)
@@ -37,11 +36,4 @@ const struct service_wait *longest_unexplained_wait(const struct run *run)
             is_wait_unexplained(run, wait))
             longest = wait;
     return longest;
-}
-
-const char *long_wait_text(const struct run *run, const struct service_wait *wait)
-{
-    return str("%s %s for %s%s", client_or_partition_text(run->scenario, wait->flow),
-               wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
-               wait->open ? "at least " : "", str_span(wait_length_ns(wait)));
 }

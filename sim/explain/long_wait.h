@@ -12,7 +12,5 @@
 const struct service_wait *longest_unexplained_wait(const struct run *run);
 /* Returns how much of the time passed without a working Raft leader. */
 uint64_t leaderless_ns_during(const struct run *run, struct interval time);
-/* Returns a clause about the wait, such as "the client was not served for 2 min". */
-const char *long_wait_text(const struct run *run, const struct service_wait *wait);
 
 #endif

@@ -4,14 +4,6 @@
 
 #include "sim/explain/words.h"
 
-/* Returns the lines that explain one outage. */
-struct lines episode_lines(const struct explain *explain, uint32_t outage_index);
-/* Prints the campaigns that decided an outage, one per row. */
-void campaign_table(const struct explain *explain, uint32_t outage_index);
-/* Adds a line that says how the outage ended, or that the run ended first. */
-void ended_line(const struct explain *explain, uint32_t outage_index, struct lines *lines);
-/* Describes the campaigns that took place while a leader was working. */
-struct lines idle_campaign_lines(const struct explain *explain);
 /* Lists the trace events that broke the safety rule, and the earlier events that caused them. */
 struct lines violation_lines(const struct explain *explain);
 /* Describes one trace event in a sentence. */

@@ -3,8 +3,6 @@
 #include "sim/explain/explain.h"
 #include "sim/show/amounts.h"
 
-enum { TRANSFERS_SHOWN = 4 };
-
 static const struct catch_ups *catch_ups_of(const struct explain *explain)
 {
     return measures_catch_ups(explain->run->measures);
@@ -36,8 +34,10 @@ static uint64_t transfer_duration_ns(const struct snapshot_transfer *snapshot_tr
     return (uint64_t)((double)snapshot_transfer->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
 }
 
-const struct snapshot_transfer *snapshot_beside_late_heartbeat(const struct explain *explain,
-                                                               uint32_t outage_index)
+/* Returns a snapshot that shared a limited bandwidth with a heartbeat that had not arrived when the
+ * leader was lost, or NULL. */
+static const struct snapshot_transfer *snapshot_beside_late_heartbeat(const struct explain *explain,
+                                                                      uint32_t outage_index)
 {
     if (explain->page.episodes[outage_index].cause != CAUSE_UNPLANNED)
         return NULL;
@@ -97,75 +97,4 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
             most = snapshot_transfer;
     }
     return most;
-}
-
-/* Returns a sentence on what kept the follower from catching up. */
-static const char *catch_up_obstacle_text(const struct explain *explain, const struct catch_up *one)
-{
-    const struct snapshot_transfer *outdated = most_outdated_snapshot(catch_ups_of(explain), one);
-    if (outdated)
-        return str("%s %s already out of date when restored. During one transfer (%s), %s entries "
-                   "were written, but %s keeps only %s when it compacts its log.",
-                   str_counted(one->outdated, "snapshot"), one->outdated == 1 ? "was" : "were",
-                   str_span(outdated->end_ns - outdated->sent_ns), str_count(outdated->written),
-                   name_of(explain, outdated->from),
-                   str_count(explain->cluster->nodes[outdated->from]->host.snapshot.keep));
-    if (one->restored_ns == NS_MAX)
-        return "No snapshot was restored before the run ended.";
-    return str("It restored a snapshot at %s, but is still %s entries behind.",
-               str_at(one->restored_ns), str_count(one->lag));
-}
-
-const char *catch_up_summary(const struct explain *explain)
-{
-    const struct catch_up *one = worst_failing_catch_up(explain->run);
-    return IF(one, "%s. %s", catch_up_text(explain->cluster, one),
-              catch_up_obstacle_text(explain, one));
-}
-
-/* ---- the explanation's section on snapshots ---- */
-
-static const char *describe_snapshot_transfer(const struct explain *explain,
-                                              const struct snapshot_transfer *transfer)
-{
-    return SENTENCES(
-        str("At %s %s began to send %s a snapshot up to index %s.", str_at(transfer->sent_ns),
-            name_of(explain, transfer->from), name_of(explain, transfer->to),
-            str_count(transfer->index)),
-        transfer->end_ns == NS_MAX
-            ? "The snapshot had not been restored when the run ended."
-            : str("The %s %s later.",
-                  transfer->restored ? "snapshot was restored" : "transfer was abandoned",
-                  str_span(transfer->end_ns - transfer->sent_ns)),
-        IF(transfer->outdated_by,
-           "By then the leader's log started at index %s, so another snapshot was needed.",
-           str_count(transfer->outdated_by)));
-}
-
-struct lines snapshot_lines(const struct explain *explain)
-{
-    struct lines lines = {0};
-    const struct catch_ups *all = catch_ups_of(explain);
-    const struct catch_up *one = find_worst_catch_up(all);
-    uint32_t starved = 0;
-    if (!one)
-        return lines;
-    for (size_t i = 0; i < all->snapshot_transfer_count && lines.count < TRANSFERS_SHOWN; i++)
-        if (belongs_to_catch_up(&all->snapshot_transfers[i], one))
-            lines_add(&lines, "snapshot",
-                      describe_snapshot_transfer(explain, &all->snapshot_transfers[i]));
-    lines_add(&lines, "result",
-              SENTENCES(str("%s.", catch_up_text(explain->cluster, one)),
-                        IF(one->end == CATCH_UP_OPEN && is_voter(explain->cluster, one->node),
-                           "Until it catches up, the cluster tolerates one failure fewer."),
-                        IF(all->count > 1,
-                           "This was the worst of %s cases in which a follower needed a snapshot.",
-                           str_count(all->count))));
-    for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        starved += snapshot_beside_late_heartbeat(explain, i) != NULL;
-    if (starved)
-        lines_add(&lines, "leaders",
-                  str("The leader was lost %s while its %s shared the bandwidth with a snapshot.",
-                      str_times(starved), leader_heartbeat_noun(explain)));
-    return lines;
 }

@@ -13,16 +13,9 @@ const struct catch_up *worst_failing_catch_up(const struct run *run);
  * most entries were written. Returns NULL if no snapshot was out of date on arrival. */
 const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
                                                        const struct catch_up *one);
-/* Returns a snapshot that shared a limited bandwidth with a heartbeat that had not arrived when the
- * leader was lost, or NULL. */
-const struct snapshot_transfer *snapshot_beside_late_heartbeat(const struct explain *explain,
-                                                               uint32_t outage_index);
 
-/* Returns sentences on that heartbeat and that snapshot, or "". */
+/* Returns sentences if a heartbeat that had not arrived when the leader was lost shared a limited
+ * bandwidth with a snapshot, or else "". */
 const char *late_heartbeat_text(const struct explain *explain, uint32_t outage_index);
-/* Returns sentences if a follower had trouble catching up. */
-const char *catch_up_summary(const struct explain *explain);
-/* Returns lines on the snapshot transfers and the result of the run's worst catch-up. */
-struct lines snapshot_lines(const struct explain *explain);
 
 #endif

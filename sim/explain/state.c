@@ -247,7 +247,7 @@ static const char *why_text(const struct explain *explain)
     if (health->serving)
         return str("%s is a working leader.", name_of(explain, health->serving));
     if (current_quorum_loss(explain))
-        return quorum_text(explain, current_quorum_loss(explain), NO_EPISODE);
+        return quorum_text(explain, current_quorum_loss(explain));
     if (health->effective)
         return str("%s is the leader, but %s", name_of(explain, health->effective),
                    idle_leader_text(explain, health->effective));

@@ -1,5 +1,7 @@
 #include "sim/explain/subject.h"
 
+#include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/partition_log.h"
 #include "sim/observe/run/account.h"
 #include "sim/show/run_judgement.h"
 #include "sim/study/batch/checks.h"
@@ -56,7 +58,81 @@ struct subject subject_to_explain(const struct run *run)
                           : (struct subject){0};
 }
 
-struct subject subject_of_text(const struct explain *explain)
+/* ---- the part of the run ---- */
+
+/* Every failover makes clients wait a little longer than it takes, so a wait counts only beyond
+ * LONG_WAIT_NS. The loss of a controller stops no client, so it counts only if nothing else does.
+ */
+static struct run_part longest_outage(const struct run *run)
 {
-    return explain->pictured ? *explain->pictured : subject_to_explain(explain->run);
+    const uint32_t subjects = OUTAGES_OF_SERVICE & ~(has_controller(run) ? OUTAGES_OF(LEADER) : 0);
+    struct run_part longest = {0};
+    uint64_t most_ns = 0;
+    for (struct outage one = {0}; outage_next(run->measures, subjects, &one);) {
+        uint64_t usual_ns = 1U << one.subject & OUTAGES_OF_LEADERS ? 0 : LONG_WAIT_NS;
+        if ((one.cold_start && one.ending != ENDED_NEVER) ||
+            outage_length_ns(&one) < most_ns + usual_ns)
+            continue;
+        most_ns = outage_length_ns(&one) - usual_ns + 1;
+        longest = outage_part(run->measures, &one);
+    }
+    return longest.kind ? longest
+                        : longest_outage_part(run->measures, OUTAGES_OF(LEADER), NULL,
+                                              (struct interval){0, NS_MAX});
+}
+
+/* Returns 1 + the partition that a client of a topic waited for most in the part. */
+static uint32_t partition_of_client(const struct run *run, struct run_part part)
+{
+    const struct metadata_layout *layout = &run->scenario->layout;
+    const struct client_plan *plan = &run->scenario->clients[part.client - 1];
+    if (plan->group)
+        return 1 + plan->coordinator_partition;
+    uint32_t partition = layout->topics[plan->topic].first;
+    uint64_t most_ns = 0;
+    for (struct outage one = {0};
+         outage_next(run->measures, OUTAGES_OF(PARTITION) | OUTAGES_OF(WRITES), &one);) {
+        uint64_t overlap_ns = interval_overlap_ns(part.time, one.from_ns, one.to_ns);
+        if (overlap_ns > most_ns && layout->topic_of[one.who.number] == plan->topic) {
+            most_ns = overlap_ns;
+            partition = one.who.number;
+        }
+    }
+    return 1 + partition;
+}
+
+struct run_part part_to_explain(const struct run *run)
+{
+    const struct subject subject = subject_to_explain(run);
+    struct run_part part = subject.part;
+    if (subject.kind == SUBJECT_RULE) {
+        const struct run_part loss = largest_loss_part(run->measures, part.time);
+        return loss.kind ? loss : (struct run_part){PART_OTHER, {0, part.time.to_ns}, 0, 0};
+    }
+    if (subject.kind == SUBJECT_NONE)
+        part = longest_outage(run);
+    if (!part.kind)
+        return (struct run_part){
+            PART_NONE, {0, run->simulated_ns}, 0, longest_outage(run).partition};
+    if (part.client && !part.partition &&
+        client_uses_topic(&run->scenario->clients[part.client - 1]))
+        part.partition = partition_of_client(run, part);
+    return part;
+}
+
+uint32_t main_outage_during(const struct explain *explain, struct interval time)
+{
+    uint32_t best = NO_EPISODE;
+    uint64_t most_ns = 0;
+    for (uint32_t i = 0; i < explain->page.episode_count; i++) {
+        const struct episode *outage = &explain->page.episodes[i];
+        uint64_t end_ns = outage->begin_ns + outage_duration_ns(explain->run, outage);
+        uint64_t overlap_ns = interval_overlap_ns(time, outage->begin_ns, end_ns);
+        /* An outage may take no time at all. */
+        if (overlap_ns > most_ns || (!most_ns && outage->begin_ns == time.from_ns)) {
+            best = i;
+            most_ns = i ? overlap_ns : 0;
+        }
+    }
+    return best;
 }

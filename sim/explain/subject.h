@@ -1,4 +1,4 @@
-/* Chooses what `explain` is about. The story, the cause and the fixes all read this one choice. */
+/* Chooses what `explain` is about. The timeline and the reruns both read this one choice. */
 #ifndef SIM_EXPLAIN_SUBJECT_H
 #define SIM_EXPLAIN_SUBJECT_H
 
@@ -12,7 +12,12 @@
  *   Otherwise the most serious harm takes its place, if there is one.
  * The run must have been judged. */
 struct subject subject_to_explain(const struct run *run);
-/* The same, except that the text beside a picture has the picture's subject. */
-struct subject subject_of_text(const struct explain *explain);
+/* Returns the part of the run that the subject measured. That is the whole run if the subject has
+ * no time, and the run so far for a broken rule. Without a subject it is the longest outage, or the
+ * whole run if there is none. A part that concerns topics always names a partition. */
+struct run_part part_to_explain(const struct run *run);
+/* Returns the index of the Raft outage that overlaps the time most, or NO_EPISODE. The cold start
+ * counts only if no other outage overlaps the time. */
+uint32_t main_outage_during(const struct explain *explain, struct interval time);
 
 #endif

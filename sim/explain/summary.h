@@ -1,8 +1,8 @@
-/* Writes the headline and the summary at the top of an explanation. */
+/* Chooses the quantity by which a run without a harm is judged. */
 #ifndef SIM_EXPLAIN_SUMMARY_H
 #define SIM_EXPLAIN_SUMMARY_H
 
-#include "sim/explain/story.h"
+#include "sim/explain/words.h"
 
 /* The quantities that a headline reports, and that advice tries to reduce. */
 enum gauge {
@@ -19,13 +19,5 @@ enum gauge {
 
 /* Returns the quantity that the explanation reports if the run has no harm. */
 enum gauge harmless_gauge(const struct explain *explain);
-/* Returns one line that names the run's most serious harm, or else its most notable event. */
-const char *headline_text(const struct explain *explain);
-/* Returns a summary of the run in a few sentences. */
-const char *summary_text(const struct explain *explain);
-/* Returns a sentence if the explanation's subject is not what decided the verdict. */
-const char *other_subject_text(const struct explain *explain);
-/* Returns a sentence if the run is undecided because it hit a limit on events or simulated time. */
-const char *stopped_early_text(const struct explain *explain);
 
 #endif

@@ -3,24 +3,15 @@
 #ifndef SIM_EXPLAIN_TIMELINE_H
 #define SIM_EXPLAIN_TIMELINE_H
 
-#include "sim/base/interval.h"
-#include "sim/explain/partitions.h"
+#include "sim/explain/words.h"
+#include "sim/observe/measure/part.h"
 
-/* Lists what happened to the partition in the told time, and what had weakened it before. */
-struct lines partition_timeline(const struct explain *explain, const struct told_partition *told,
-                                enum row_labels labels);
-/* Returns a sentence that names the faults in that timeline, or "" if it has none. */
-const char *partition_faults_text(const struct explain *explain, const struct told_partition *told);
-/* Returns that timeline's sentence on the longest wait for a leader that had been replaced, or "".
- */
-const char *partition_old_leader_text(const struct explain *explain,
-                                      const struct told_partition *told);
-/* If the partition's records waited at one place for most of the told part, says where. */
-const char *partition_queue_text(const struct explain *explain, const struct told_partition *told);
-/* Returns a clause such as "b1 still acted as the leader, and acknowledged 8 writes until 9.000 s".
- */
-const char *late_writes_text(const struct explain *explain, const struct late_writes *late);
-/* Lists the beginnings and ends of the faults that were in effect during the period. */
-struct lines fault_timeline(const struct explain *explain, struct interval period);
+/* Lists what happened in the part and what led to it: to its partition, or else to the Raft
+ * cluster and its clients. Without -v, a long timeline is cut to about ten rows. */
+struct lines timeline_of_part(const struct explain *explain, struct run_part part);
+/* Lists what happened to the Raft cluster in one of its outages, without the clients. */
+struct lines timeline_of_outage(const struct explain *explain, uint32_t outage_index);
+/* Returns a JSON array of {at_ms, what, text}. A row that counts those left out has no at_ms. */
+cJSON *timeline_to_json(struct lines rows);
 
 #endif

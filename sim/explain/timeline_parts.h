@@ -11,28 +11,27 @@
 
 struct timeline_event {
     uint64_t at_ns;
-    const char *text; /* one sentence without its full stop; NULL once it has been folded */
-    const char *kind; /* see enum row_labels */
-    uint32_t fault;   /* numbers the fault that begins or ends here; 0: none */
-    bool ends_fault;
-    bool essential; /* shown even in the middle of a long timeline */
+    const char *text; /* the last full stop may be missing; NULL once the event has been folded */
+    /* A clause without figures, such as "n1 stalled". Events with the same clause are folded. If it
+     * is NULL, only equal texts are folded. */
+    const char *repeat;
+    uint64_t length_ns; /* what a folded row adds up, or 0 */
+    uint32_t count;     /* how many events it stands for, once others are folded into it */
+    bool of_client;     /* it ends a wait of a client or a partition */
+    bool essential;     /* it is neither folded nor left out */
+    bool notable;       /* it may be folded, but is not left out */
 };
 
 struct timeline {
     const struct explain *explain;
-    uint32_t partition;
-    uint32_t client;          /* whose wait the timeline shows, or 0 */
-    struct raft_set replicas; /* at any time of the run */
-    struct interval period;
-    uint64_t outage_end_ns;
-    enum row_labels labels;
+    struct run_part part;          /* what the timeline is about */
+    struct interval period;        /* includes the part */
+    uint32_t partition;            /* an index, or NO_TIMELINE_PARTITION */
+    uint32_t outage;               /* the Raft outage that overlaps the part most, or NO_EPISODE */
+    struct raft_set replicas;      /* at any time of the run */
     struct timeline_event *events; /* belongs to the string scope */
     size_t count;
     bool named_session_timeout;
-    struct {
-        uint64_t length_ns;
-        const char *words;
-    } old_leader_wait; /* the longest of its rows on a producer that waited for a replaced leader */
 };
 
 static inline bool timeline_covers(const struct timeline *timeline, uint64_t at_ns)
@@ -43,6 +42,14 @@ static inline bool timeline_covers(const struct timeline *timeline, uint64_t at_
 static inline bool overlaps_period(struct interval period, uint64_t from_ns, uint64_t to_ns)
 {
     return from_ns < period.to_ns && to_ns > period.from_ns;
+}
+
+/* Returns true if a wait with these times is the part. */
+static inline bool timeline_is_about_wait(const struct timeline *timeline, uint64_t from_ns,
+                                          uint64_t to_ns)
+{
+    return timeline->part.kind == PART_WAIT && from_ns == timeline->part.time.from_ns &&
+           to_ns == timeline->part.time.to_ns;
 }
 
 static inline const struct isr_change *timeline_state_at(const struct timeline *timeline,
@@ -68,20 +75,30 @@ static inline const char *timeline_replica_names(const struct timeline *timeline
 
 /* Events of one instant keep the order in which they are added. Ignores an empty text. */
 void timeline_add_event(struct timeline *timeline, struct timeline_event event);
-void timeline_add_of_kind(struct timeline *timeline, const char *kind, uint64_t at_ns,
-                          const char *text);
 void timeline_add(struct timeline *timeline, uint64_t at_ns, const char *text);
+/* Adds an essential event. */
+void timeline_require(struct timeline *timeline, uint64_t at_ns, const char *text);
 /* Makes one row per millisecond with events. */
 struct lines timeline_rows(struct timeline *timeline);
 
 /* ---- timeline_cluster.c ---- */
 
 void timeline_add_faults(struct timeline *timeline);
-const char *timeline_faults_text(const struct timeline *timeline);
 void timeline_add_controller_outages(struct timeline *timeline);
-void timeline_add_delayed_message(struct timeline *timeline, const struct message_wait *delay,
-                                  uint64_t at_ns);
+void timeline_add_processes(struct timeline *timeline);
 void timeline_add_broker_events(struct timeline *timeline);
+
+/* ---- timeline_raft.c ---- */
+
+/* Adds the leaders, campaigns, quorums, members, snapshots and connections. */
+void timeline_add_raft_events(struct timeline *timeline);
+
+/* ---- timeline_figures.c ---- */
+
+/* Adds the waits and the failed or slow requests of Raft's clients. */
+void timeline_add_raft_clients(struct timeline *timeline);
+/* Adds the part's own figure, unless it is a Raft outage, and the harms that have no event. */
+void timeline_add_figures(struct timeline *timeline);
 
 /* ---- timeline_partition.c ---- */
 
@@ -104,12 +121,11 @@ void timeline_include_late_writes(struct timeline *timeline);
 
 /* A producer's retries split one wait into many, which are joined here. */
 void timeline_add_stuck_records(struct timeline *timeline);
-/* See partition_queue_text. */
-const char *timeline_queue_text(const struct timeline *timeline);
 /* For a consumer's wait, adds its fetches from the partition's leaders that were slow. */
 void timeline_add_slow_fetches(struct timeline *timeline);
 void timeline_add_waits_for_old_controller(struct timeline *timeline);
 void timeline_add_coordinator_waits(struct timeline *timeline);
+void timeline_add_slow_replica(struct timeline *timeline);
 /* Adds the successes that ended the producer's waits, and a consumer's if it ends the period. */
 void timeline_add_ends_of_waits(struct timeline *timeline);
 

@@ -1,30 +1,37 @@
 /* Stores a timeline's events, and turns them into rows: sorted, folded and shortened. */
+#include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/object.h"
+#include "sim/base/quantity.h"
+#include "sim/explain/timeline.h"
 #include "sim/explain/timeline_parts.h"
+#include "sim/show/json/tree.h"
 
-enum { BRIEF_ROWS_MAX = 14, VERBOSE_ROWS_MAX = 60, FOLDED_MIN = 3 };
+enum {
+    BRIEF_ROWS = 10,
+    OPTIONAL_ROWS_MIN = 5, /* these are shown however many rows are required */
+    FOLDED_MIN = 3,
+    VERBOSE_FOLDED_MIN = 21
+};
 
 void timeline_add_event(struct timeline *timeline, struct timeline_event event)
 {
     if (!*event.text)
         return;
-    if (!event.kind)
-        event.kind = event.at_ns == timeline->outage_end_ns ? "ended" : "event";
     timeline->events = str_scope_grow(timeline->events, timeline->count, sizeof *timeline->events);
     timeline->events[timeline->count++] = event;
 }
 
-void timeline_add_of_kind(struct timeline *timeline, const char *kind, uint64_t at_ns,
-                          const char *text)
-{
-    timeline_add_event(timeline,
-                       (struct timeline_event){.at_ns = at_ns, .text = text, .kind = kind});
-}
-
 void timeline_add(struct timeline *timeline, uint64_t at_ns, const char *text)
 {
-    timeline_add_of_kind(timeline, NULL, at_ns, text);
+    timeline_add_event(timeline, (struct timeline_event){.at_ns = at_ns, .text = text});
+}
+
+void timeline_require(struct timeline *timeline, uint64_t at_ns, const char *text)
+{
+    timeline_add_event(timeline,
+                       (struct timeline_event){.at_ns = at_ns, .text = text, .essential = true});
 }
 
 static int compare_events(const void *a, const void *b)
@@ -33,73 +40,107 @@ static int compare_events(const void *a, const void *b)
                            &((const struct timeline_event *)b)->at_ns);
 }
 
-/* Of an event that repeats, keeps the first, with a count, and the last. */
-static void fold_repetitions(struct timeline *timeline)
+/* ---- folding ---- */
+
+static bool are_alike(const struct timeline_event *a, const struct timeline_event *b)
 {
-    struct timeline_event *end = timeline->events + timeline->count;
-    for (struct timeline_event *first = timeline->events; first < end; first++) {
-        struct timeline_event *last = first;
-        uint32_t count = 1;
-        for (struct timeline_event *one = first + 1; first->text && one < end; one++) {
-            if (!one->text || strcmp(one->text, first->text) != 0)
-                continue;
-            if (++count >= FOLDED_MIN)
-                last->text = NULL;
-            last = one;
-        }
-        if (count >= FOLDED_MIN)
-            first->text = str("%s (%u times up to %s)", first->text, count, str_at(last->at_ns));
-    }
+    if (a->repeat || b->repeat)
+        return a->repeat && b->repeat && strcmp(a->repeat, b->repeat) == 0;
+    return strcmp(a->text, b->text) == 0;
 }
 
+/* Adds to the first of several like events how often it happened, and drops the others. Of equal
+ * texts the last is kept too, because it tells the state that followed. `next` links them. */
+static void fold(struct timeline *timeline, size_t first, const size_t *next)
+{
+    struct timeline_event *events = timeline->events, *kept = &events[first];
+    uint64_t total_ns = kept->length_ns;
+    size_t last = first;
+    uint32_t count = 1;
+    for (; next[last]; count++) {
+        last = next[last];
+        total_ns += events[last].length_ns;
+    }
+    if (count < (is_brief(timeline->explain) ? FOLDED_MIN : VERBOSE_FOLDED_MIN))
+        return;
+    const char *times = str("%s times up to %s", str_count(count), str_at(events[last].at_ns));
+    for (size_t i = next[first]; i; i = next[i]) {
+        kept->notable |= events[i].notable;
+        if (!events[i].essential && (kept->repeat || i != last))
+            events[i].text = NULL;
+    }
+    kept->count = count;
+    kept->text = kept->repeat ? SENTENCES(with_full_stop(kept->text),
+                                          str("In all, %s %s%s", kept->repeat, times,
+                                              IF(total_ns, ", for %s", str_span(total_ns))))
+                              : str("%s (%s)", kept->text, times);
+}
+
+static void fold_repetitions(struct timeline *timeline)
+{
+    struct timeline_event *events = timeline->events;
+    size_t *next = allocate(timeline->count + 1, sizeof *next), kept = 0;
+    bool *is_repeat = allocate(timeline->count + 1, sizeof *is_repeat);
+    struct map latest = {0};
+    for (size_t i = 0; i < timeline->count; i++) {
+        uint64_t *last =
+            map_put(&latest, name_hash(events[i].repeat ? events[i].repeat : events[i].text), 1, i);
+        is_repeat[i] = *last != i && are_alike(&events[*last], &events[i]);
+        if (is_repeat[i])
+            next[*last] = i;
+        *last = i;
+    }
+    for (size_t i = 0; i < timeline->count; i++) {
+        if (!is_repeat[i])
+            fold(timeline, i, next);
+        if (events[i].text)
+            events[kept++] = events[i];
+    }
+    timeline->count = kept;
+    map_close(&latest);
+    free(is_repeat);
+    free(next);
+}
+
+/* ---- rows ---- */
+
 struct row {
-    size_t first, end; /* its events */
+    uint64_t at_ns;
     const char *text;
+    uint32_t count; /* of the event in it that repeats most; 0 if none does */
     bool shown;
 };
 
-/* Marks the starts of the faults that end in this row. */
-static void require_starts_of_faults(struct timeline *timeline, const struct row *row)
+/* Returns the hidden row that stands for most events, or else the one nearest to either end. */
+static struct row *next_row_to_show(struct row *rows, size_t count)
 {
-    for (size_t end = row->first; end < row->end; end++)
-        for (size_t i = 0; timeline->events[end].ends_fault && i < end; i++)
-            timeline->events[i].essential |=
-                timeline->events[i].fault == timeline->events[end].fault;
-}
-
-/* Leaves out the middle of a long timeline, but for its essential rows. One row alone is never left
- * out. */
-static void choose_rows(struct timeline *timeline, struct row *rows, size_t count)
-{
-    size_t half = is_brief(timeline->explain) ? BRIEF_ROWS_MAX / 2 : VERBOSE_ROWS_MAX / 2;
-    for (size_t i = count; i-- > 0;) {
-        rows[i].shown = i < half || i + half >= count;
-        for (size_t event = rows[i].first; event < rows[i].end; event++)
-            rows[i].shown |= timeline->events[event].essential;
-        if (!rows[i].shown)
-            continue;
-        require_starts_of_faults(timeline, &rows[i]);
-        if (i + 2 < count && rows[i + 2].shown && !rows[i + 1].shown) {
-            timeline->events[rows[i + 1].first].essential = true;
-            i += 2; /* That row may end a fault, so go over it again. */
-        }
+    struct row *best = NULL;
+    for (size_t step = 0; step < count; step++) {
+        struct row *row = &rows[step % 2 ? count - 1 - step / 2 : step / 2];
+        if (!row->shown && (!best || row->count > best->count))
+            best = row;
     }
+    return best;
 }
 
-static bool share_row(const struct timeline *timeline, const struct timeline_event *a,
-                      const struct timeline_event *b)
+/* Fills the room that the required rows leave. One row alone is never left out. */
+static void choose_rows(struct row *rows, size_t count)
 {
-    return strcmp(str_at(a->at_ns), str_at(b->at_ns)) == 0 &&
-           (timeline->labels == LABEL_WITH_TIME || strcmp(a->kind, b->kind) == 0);
+    size_t required = 0;
+    for (size_t i = 0; i < count; i++)
+        required += rows[i].shown;
+    size_t room = max_u64(BRIEF_ROWS, required + OPTIONAL_ROWS_MIN);
+    for (size_t shown = required; shown < min_u64(room, count); shown++)
+        next_row_to_show(rows, count)->shown = true;
+    for (size_t i = 0; i < count; i++)
+        rows[i].shown |= (!i || rows[i - 1].shown) && (i + 1 == count || rows[i + 1].shown);
 }
 
-static void drop_folded_events(struct timeline *timeline)
+static void add_gap(struct lines *lines, size_t left_out)
 {
-    size_t kept = 0;
-    for (size_t i = 0; i < timeline->count; i++)
-        if (timeline->events[i].text)
-            timeline->events[kept++] = timeline->events[i];
-    timeline->count = kept;
+    if (left_out)
+        lines_add(lines, "..", str("%s are left out.", str_counted(left_out, "row")))->at_ns =
+            NONE_NS;
 }
 
 struct lines timeline_rows(struct timeline *timeline)
@@ -109,30 +150,36 @@ struct lines timeline_rows(struct timeline *timeline)
     size_t count = 0, left_out = 0;
     stable_sort(timeline->events, timeline->count, sizeof *timeline->events, compare_events);
     fold_repetitions(timeline);
-    drop_folded_events(timeline);
     for (size_t i = 0; i < timeline->count; i++) {
-        if (!count || !share_row(timeline, &timeline->events[i - 1], &timeline->events[i])) {
+        const struct timeline_event *event = &timeline->events[i];
+        if (!count || strcmp(str_at(rows[count - 1].at_ns), str_at(event->at_ns)) != 0) {
             rows = str_scope_grow(rows, count, sizeof *rows);
-            rows[count++] = (struct row){.first = i, .text = ""};
+            rows[count++] = (struct row){.at_ns = event->at_ns, .text = ""};
         }
-        rows[count - 1].text =
-            SENTENCES(rows[count - 1].text, str("%s.", timeline->events[i].text));
-        rows[count - 1].end = i + 1;
+        struct row *row = &rows[count - 1];
+        row->text = SENTENCES(row->text, with_full_stop(event->text));
+        row->count = (uint32_t)max_u64(row->count, event->count);
+        row->shown |= event->essential || event->notable || !is_brief(timeline->explain);
     }
-    choose_rows(timeline, rows, count);
+    choose_rows(rows, count);
     for (size_t i = 0; i < count; i++) {
-        const struct timeline_event *first = &timeline->events[rows[i].first];
         if (!rows[i].shown) {
             left_out++;
             continue;
         }
-        if (left_out)
-            lines_add(&lines, "..", str("%s are left out.", str_counted(left_out, "row")));
+        add_gap(&lines, left_out);
         left_out = 0;
-        if (timeline->labels == LABEL_WITH_TIME)
-            lines_add(&lines, str_at(first->at_ns), rows[i].text);
-        else
-            lines_add(&lines, first->kind, str("%s: %s", str_at(first->at_ns), rows[i].text));
+        lines_add(&lines, str_at(rows[i].at_ns), rows[i].text)->at_ns = rows[i].at_ns;
     }
+    add_gap(&lines, left_out);
     return lines;
+}
+
+cJSON *timeline_to_json(struct lines rows)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (const struct labelled_line *row = rows.items; row < rows.items + rows.count; row++)
+        ADD_ITEM(list, OBJECT(KEY_IF(row->at_ns != NONE_NS, "at_ms", tree_of_ms(row->at_ns)),
+                              KEY("what", row->label), KEY("text", row->text)));
+    return list;
 }

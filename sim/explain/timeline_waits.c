@@ -1,5 +1,6 @@
 /* Adds the waits of producers, consumers and the partition's leader to a timeline. */
 #include "sim/explain/blame.h"
+#include "sim/explain/connections.h"
 #include "sim/explain/timeline_parts.h"
 
 static bool was_leader(const struct timeline *timeline, uint32_t broker, uint64_t at_ns)
@@ -66,13 +67,13 @@ static void add_delayed_replication(struct timeline *timeline, const struct deli
             select_replication_messages(id, stuck->broker, timespan(stuck->from_ns, stuck->to_ns)));
         bool arrived = delay && delay->end == WAIT_ARRIVED && delay->stall.at_ns <= stuck->to_ns;
         if (!is_brief(explain))
-            timeline_add_delayed_message(timeline, delay,
-                                         arrived ? delay->stall.at_ns : stuck->from_ns);
+            timeline_add(timeline, arrived ? delay->stall.at_ns : stuck->from_ns,
+                         delayed_message_text(explain, delay));
         else if (arrived && (!last || delay->stall.at_ns > last->stall.at_ns))
             last = delay;
     }
     if (last)
-        timeline_add_delayed_message(timeline, last, last->stall.at_ns);
+        timeline_add(timeline, last->stall.at_ns, delayed_message_text(explain, last));
 }
 
 /* Of a wait for a broker that did not answer, adds the part after another broker was elected. */
@@ -96,10 +97,6 @@ static void add_wait_for_old_leader(struct timeline *timeline, const struct deli
                                setting_name(explain, "request.timeout.ms", "produce.timeout"),
                                str_duration(timeout_ns)));
     timeline_add(timeline, from_ns, words);
-    if (length_ns > timeline->old_leader_wait.length_ns) {
-        timeline->old_leader_wait.length_ns = length_ns;
-        timeline->old_leader_wait.words = words;
-    }
 }
 
 /* Returns until when, during the wait, its broker kept running. */
@@ -127,8 +124,11 @@ static void add_stuck_record(struct timeline *timeline, const struct delivery *s
     uint64_t length_ns = min_u64(to_ns, running_until_ns(timeline, stuck)) - stuck->from_ns;
     if (length_ns >= LONG_WAIT_NS) {
         const char *place = stuck_record_text(timeline, stuck);
-        timeline_add(timeline, stuck->from_ns,
-                     IF(*place, "For %s, %s", str_span(length_ns), place));
+        timeline_add_event(timeline, (struct timeline_event){.at_ns = stuck->from_ns,
+                                                             .text = IF(*place, "For %s, %s",
+                                                                        str_span(length_ns), place),
+                                                             .repeat = place,
+                                                             .length_ns = length_ns});
         add_delayed_replication(timeline, stuck);
     }
     add_wait_for_old_leader(timeline, stuck);
@@ -188,38 +188,6 @@ void timeline_add_stuck_records(struct timeline *timeline)
     add_stuck_record(timeline, &joined);
 }
 
-static uint64_t delivery_ns_in_period(const struct timeline *timeline, const struct delivery *one)
-{
-    return one->partition == timeline->partition
-               ? interval_overlap_ns(timeline->period, one->from_ns, one->to_ns)
-               : 0;
-}
-
-const char *timeline_queue_text(const struct timeline *timeline)
-{
-    const struct deliveries *all = &timeline->explain->watch->brokers.deliveries;
-    const struct delivery *end = all->items + all->count, *place = NULL;
-    uint64_t lead_ns = 0, total_ns = 0;
-    /* Boyer and Moore's majority vote, weighted by time */
-    for (const struct delivery *one = all->items; one < end; one++) {
-        uint64_t ns = delivery_ns_in_period(timeline, one);
-        if (place && is_same_delivery_stage(place, one)) {
-            lead_ns += ns;
-        } else if (ns > lead_ns) {
-            place = one;
-            lead_ns = ns - lead_ns;
-        } else {
-            lead_ns -= ns;
-        }
-    }
-    for (const struct delivery *one = all->items; place && one < end; one++)
-        total_ns += is_same_delivery_stage(place, one) ? delivery_ns_in_period(timeline, one) : 0;
-    const char *where = 2 * total_ns > interval_length_ns(timeline->period)
-                            ? stuck_record_text(timeline, place)
-                            : "";
-    return IF(*where, "Records queued up: for %s of that time, %s.", str_span(total_ns), where);
-}
-
 /* Returns true if the metadata named the broker as the leader at any time of the period. */
 static bool led_in_period(const struct timeline *timeline, uint32_t broker)
 {
@@ -238,7 +206,7 @@ void timeline_add_slow_fetches(struct timeline *timeline)
     const struct slow_requests *all = &explain->watch->requests;
     for (const struct slow_request *one = all->items; one < all->items + all->count; one++) {
         const struct client_plan *plan = &explain->page.scenario->clients[one->client - 1];
-        if (one->client != timeline->client ||
+        if (one->client != timeline->part.client ||
             plan->topic != explain->page.scenario->layout.topic_of[timeline->partition] ||
             !overlaps_period(timeline->period, one->time.from_ns, one->time.to_ns) ||
             !led_in_period(timeline, one->node))
@@ -317,12 +285,47 @@ void timeline_add_ends_of_waits(struct timeline *timeline)
             continue;
         const char *length = str_span(wait_length_ns(wait));
         if (wait->flow.kind == FLOW_PARTITION)
-            timeline_add(timeline, wait->to_ns, acknowledgement_text(timeline, wait));
-        else if (wait->to_ns == timeline->period.to_ns || wait->to_ns == timeline->outage_end_ns)
-            timeline_add(timeline, wait->to_ns,
-                         str("Group %s received records, after a wait of %s",
-                             consumer_group_name(explain, wait->flow), length));
+            timeline_add_event(timeline,
+                               (struct timeline_event){.at_ns = wait->to_ns,
+                                                       .text = acknowledgement_text(timeline, wait),
+                                                       .repeat = "writes stalled",
+                                                       .length_ns = wait_length_ns(wait),
+                                                       .of_client = true,
+                                                       .essential = timeline_is_about_wait(
+                                                           timeline, wait->from_ns, wait->to_ns)});
+        else if (wait->to_ns == timeline->period.to_ns || wait->to_ns == timeline->part.time.to_ns)
+            timeline_add_event(
+                timeline,
+                (struct timeline_event){
+                    .at_ns = wait->to_ns,
+                    .text = str("Group %s received records, after a wait of %s",
+                                consumer_group_name(explain, wait->flow), length),
+                    .length_ns = wait_length_ns(wait),
+                    .of_client = true,
+                    .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns)});
     }
     if (timeline_covers(timeline, explain->run->simulated_ns))
         timeline_add(timeline, explain->run->simulated_ns, "The run ended");
+}
+
+/* A slow replica that stays in the ISR holds up each record only briefly, so it causes no outage.
+ */
+void timeline_add_slow_replica(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    uint32_t slow = slow_replica(explain);
+    if (!slow ||
+        (timeline->partition != NO_TIMELINE_PARTITION && !raft_set_has(&timeline->replicas, slow)))
+        return;
+    const struct slowness *slowness = &explain->watch->brokers.nodes[slow].slow;
+    if (!overlaps_period(timeline->period, slowness->from_ns, slowness->to_ns))
+        return;
+    timeline_require(
+        timeline, slowness->from_ns,
+        SENTENCES(str("Until %s, writes waited for %s, the slowest replica in the ISR.",
+                      str_at(slowness->to_ns), name_of(explain, slow)),
+                  str(slowness->leader == slow
+                          ? "It was the leader and took %s on average to store a record."
+                          : "On average, its next fetch came %s after the leader's reply.",
+                      str_span(slowness->sum_ns / slowness->count))));
 }

@@ -83,7 +83,6 @@ struct campaign_start {
         blocked_to_ns;
     enum stop stop;
     uint64_t log_term, log_last;
-    uint64_t committed_ns; /* when it first committed in the term that it won; 0: never */
 };
 
 /* A period without a quorum, in which the same voters were running and connected. When those voters
@@ -244,6 +243,8 @@ struct watch {
     size_t block_count, block_room;
     struct record *lock_failures; /* each begins a sleep: see world/lock.h */
     size_t lock_failure_count, lock_failure_room;
+    struct record *processes; /* each start or exit of a node */
+    size_t process_count, process_room;
     struct flights flights;
     struct standstill standstill;
 };

@@ -22,8 +22,6 @@ struct explain {
     const struct explain_options *options;
     /* the faults that the explanation has already named; NULL if each paragraph must stand alone */
     struct map *named;
-    bool below_head;                /* the reader has seen the run's most serious harm */
-    const struct subject *pictured; /* what the picture beside the text is about, or NULL */
 };
 
 /* Returns true for the short explanation, which is printed without -v. */
@@ -40,6 +38,11 @@ void reload_outages_and_campaigns(struct explain *explain);
 /* Lists the names of the nodes, as in "n1, n2 and n3". */
 const char *names_text(const struct explain *explain, const struct raft_set *set);
 const char *name_of(const struct explain *explain, uint32_t node);
+/* Returns true if the run has Kafka topics, and the Raft leader acts as their controller. Returns
+ * false for a system that elects partition leaders without a controller. */
+bool has_controller(const struct run *run);
+/* Returns what the Raft leader is called in this run: "controller" or "leader". */
+const char *leader_noun(const struct explain *explain);
 /* Returns the name of the messages that show a leader is alive, such as "heartbeats". */
 const char *leader_heartbeat_noun(const struct explain *explain);
 /* Returns the name of the timeout that started the campaign, such as "election timeout". */
@@ -66,14 +69,8 @@ const char *fault_phrase_text(const struct explain *explain, const struct deed *
 /* Like fault_phrase_text, but `note` follows the line number inside the parentheses. */
 const char *fault_with_note_text(const struct explain *explain, const struct deed *fault,
                                  const char *note);
-/* Returns a phrase such as "the crash of n1 (line 11, from 20.000 s to 40.000 s)". A fault can end
- * at different times on different nodes or links, so `query` selects the node or link whose end
- * time is shown. */
-const char *fault_with_times_text(const struct explain *explain, const struct deed *fault,
-                                  const struct fault_query *query);
-bool is_fault_already_named(const struct explain *explain, const struct deed *fault);
 /* Returns a clause such as " because of a crash (line 24)" for a sentence that already names the
- * node. Returns "" if `fault` is NULL, or if the short explanation has already named the fault. */
+ * node. Returns "" if `fault` is NULL. */
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault);
 /* Returns true if the node is down and nothing in the scenario brings it back: a fault that never
  * ends keeps it down or fails its writes. */

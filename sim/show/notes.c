@@ -385,6 +385,21 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
         print_note(note, whose, note->write(scenario), doc);
 }
 
+/* Returns true if the note is about other runs: a larger cluster, a newer version or a lost zone.
+ */
+static bool is_about_other_runs(const struct note *note)
+{
+    return note->write == describe_multi_raft_caveat || note->write == describe_newer_preset ||
+           note->write == warn_if_quorum_needs_one_zone;
+}
+
+void notes_print_about_run(const struct scenario *scenario, struct doc *doc)
+{
+    for (const struct note *note = notes; note < notes + countof(notes); note++)
+        if (!is_about_other_runs(note))
+            print_note(note, NULL, note->write(scenario), doc);
+}
+
 /* Prints one note of several scenarios, given its text for each, and empties those merged. A study
  * has many rows, so it merges even texts that differ, unless they describe different systems. */
 static void print_merged(const struct note *note, const char **texts,

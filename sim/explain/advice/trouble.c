@@ -11,7 +11,7 @@
 #include "sim/explain/cause.h"
 #include "sim/explain/end_state.h"
 #include "sim/explain/partitions.h"
-#include "sim/explain/summary.h"
+#include "sim/explain/subject.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/study/needless/fault_effect.h"
@@ -97,6 +97,14 @@ static struct interval time_for_repair(const struct explain *explain, uint64_t s
     return (struct interval){max_u64(since_ns + 1, explain->run->duration_ns), NS_MAX};
 }
 
+/* Returns the Raft outage that the timeline is about, or else the longest. */
+static uint32_t outage_to_explain(const struct explain *explain)
+{
+    uint32_t outage = main_outage_during(explain, part_to_explain(explain->run).time);
+    return outage != NO_EPISODE ? outage
+                                : main_outage_during(explain, (struct interval){0, NS_MAX});
+}
+
 /* Returns the quorum loss that needs an operator, or NULL. An outage that ended by itself within a
  * few timeouts needs none. */
 static const struct no_quorum *lasting_quorum_loss(const struct explain *explain)
@@ -105,7 +113,7 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
     const struct page *page = &explain->page;
     uint32_t last = page->episode_count - 1;
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
-    uint32_t outage_index = open ? last : story_of(explain).election;
+    uint32_t outage_index = open ? last : outage_to_explain(explain);
     const struct no_quorum *missing = quorum_loss_explaining(explain, outage_index);
     /* An outage that lasts to the end of the run needs recovery steps, however short it is, unless
      * the missing voters are back by then. Outages caused by slow disks must pass the duration test
@@ -164,7 +172,7 @@ static struct no_quorum seen_from_healthy_voter(const struct explain *explain,
  * while disk writes hung on several voters. */
 static void add_hung_disk_advice(const struct explain *explain, struct recovery_steps *advice)
 {
-    uint32_t outage_index = story_of(explain).election;
+    uint32_t outage_index = outage_to_explain(explain);
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2 ||
         !repair_ends_outage(

@@ -1,19 +1,19 @@
-/* The same facts for programs: raftsim-explain/1. */
+/* The same facts for programs: raftsim-explain/2. */
 
 #include "sim/explain/advice/advice.h"
 #include "sim/explain/campaign.h"
 #include "sim/explain/connections.h"
 #include "sim/explain/end_state.h"
+#include "sim/explain/findings.h"
 #include "sim/explain/page/page.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
-#include "sim/explain/snapshots.h"
 #include "sim/explain/subject.h"
-#include "sim/explain/summary.h"
 #include "sim/explain/timeline.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
+#include "sim/show/run_judgement.h"
 #include "sim/show/transport.h"
 
 static const char *or_null(const char *words)
@@ -84,7 +84,8 @@ static cJSON *tree_of_episode(const struct explain *explain, uint32_t at)
     return OBJECT(
         KEY("cause", cause_name(episode->cause)), KEY("at_ms", tree_of_ms(episode->begin_ns)),
         KEY_OR_NULL(episode->outcome != OUTCOME_OPEN, "end_ms", tree_of_time(episode->end_ns)),
-        KEY("words", lines_to_json(episode_lines(explain, at))), KEY("campaigns", campaigns));
+        KEY("words", timeline_to_json(timeline_of_outage(explain, at))),
+        KEY("campaigns", campaigns));
 }
 
 static void add_episodes(const struct explain *explain, cJSON *tree)
@@ -256,47 +257,24 @@ static void add_instant(struct explain *explain, struct watch *watch, cJSON *tre
              KEY("state", lines_to_json(lines)));
 }
 
+static cJSON *tree_of_timeline(const struct explain *explain, struct run_part part)
+{
+    return OBJECT(
+        KEY("from_ms", tree_of_ms(part.time.from_ns)), KEY("to_ms", tree_of_ms(part.time.to_ns)),
+        KEY_OR_NULL(part.client, "client", part.client),
+        KEY_OR_NULL(part.partition, "partition", partition_name_of(explain, part.partition - 1)),
+        KEY("words", timeline_to_json(timeline_of_part(explain, part))));
+}
+
 static cJSON *tree_of_partition_outages(const struct explain *explain)
 {
-    const struct outage_sections worst = describe_partition_outages(explain, LABEL_WITH_KIND);
+    enum { SHOWN_MAX = 3 };
+    struct partition_outage worst[PARTITION_OUTAGES_MAX];
+    uint32_t count = run_partition_outages(explain->run, worst);
     cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < worst.described; i++)
-        ADD_ITEM(list, OBJECT(KEY("title", worst.titles[i]),
-                              KEY("words", lines_to_json(worst.lines[i]))));
+    for (uint32_t i = 0; i < count && i < SHOWN_MAX; i++)
+        ADD_ITEM(list, tree_of_timeline(explain, part_of_partition_outage(&worst[i])));
     return list;
-}
-
-static cJSON *tree_of_timeline(const struct explain *explain)
-{
-    const struct told_partition told = story_of(explain).partition;
-    if (!told.found)
-        return cJSON_CreateNull();
-    return OBJECT(KEY("partition", partition_name_of(explain, told.index)),
-                  KEY("words", lines_to_json(partition_timeline(explain, &told, LABEL_WITH_TIME))));
-}
-
-static cJSON *tree_of_story(const struct explain *explain)
-{
-    static const char *const kinds[] = {[STORY_OF_LEADER] = "leader",
-                                        [STORY_OF_CLIENT] = "client",
-                                        [STORY_OF_PARTITION] = "partition",
-                                        [STORY_OF_CATCH_UP] = "catch-up",
-                                        [STORY_OF_RULE] = "rule"};
-    const struct story story = story_of(explain);
-    return OBJECT(KEY("about", kinds[story.kind]), KEY("from_ms", tree_of_ms(story.time.from_ns)),
-                  KEY("to_ms", tree_of_ms(story.time.to_ns)),
-                  KEY_OR_NULL(story.part.client, "client", (double)story.part.client),
-                  KEY("partition", story.kind == STORY_OF_PARTITION
-                                       ? partition_name_of(explain, story.partition.index)
-                                       : NULL));
-}
-
-/* On a terminal, the timeline below the summary names the faults. The gist must stand alone. */
-static const char *gist_text(const struct explain *explain)
-{
-    const char *summary = SENTENCES(other_subject_text(explain), summary_text(explain));
-    const struct told_partition told = story_of(explain).partition;
-    return SENTENCES(summary, told.found ? partition_faults_text(explain, &told) : "");
 }
 
 static void add_run(const struct explain *explain, cJSON *tree)
@@ -304,8 +282,9 @@ static void add_run(const struct explain *explain, cJSON *tree)
     const struct objective_answers objectives = run_objectives(explain->run);
     objectives_add_json(tree, &objectives);
     tree_add_harms(tree, explain->run);
-    ADD_KEYS(tree, KEY("headline", headline_text(explain)), KEY("gist", gist_text(explain)),
-             KEY("subject", tree_of_subject(explain)), KEY("story", tree_of_story(explain)),
+    ADD_KEYS(tree, KEY("headline", run_judgement(explain->run).reason),
+             KEY("findings", or_null(findings_text(explain))),
+             KEY("subject", tree_of_subject(explain)),
              KEY("cut_off", or_null(stopped_early_text(explain))),
              KEY("settings", or_null(settings_caveat(explain->page.scenario))),
              KEY("caveat", or_null(slow_reconnect_warning(explain->page.scenario, "--set"))),
@@ -313,14 +292,9 @@ static void add_run(const struct explain *explain, cJSON *tree)
     last_output_add_json(tree, explain->run->last_output.text);
     add_episodes(explain, tree);
     struct recovery_steps recovery_steps = list_recovery_steps(explain);
-    ADD_KEYS(tree, KEY("while_a_leader_served", lines_to_json(idle_campaign_lines(explain))),
-             KEY("timeline", tree_of_timeline(explain)),
+    ADD_KEYS(tree, KEY("timeline", tree_of_timeline(explain, part_to_explain(explain->run))),
              KEY("partition_outages", tree_of_partition_outages(explain)),
-             KEY("partitions", lines_to_json(partition_lines(explain))),
-             KEY("slow_replica", lines_to_json(slow_replica_lines(explain))),
              KEY("records_lost", lines_to_json(lost_records_lines(explain))),
-             KEY("snapshots", lines_to_json(snapshot_lines(explain))),
-             KEY("connections", lines_to_json(connection_lines(explain))),
              KEY("recovery", recovery_steps_json(&recovery_steps)),
              KEY("if_links_keep_order", lines_to_json(reordering_warning_lines(explain))));
 }
@@ -332,7 +306,7 @@ void explain_json(const struct report *report, struct watch *watch,
     complete.verbose = true;
     struct explain explain = explain_of(report, watch, &complete);
     cJSON *tree =
-        OBJECT(KEY("schema", "raftsim-explain/1"),
+        OBJECT(KEY("schema", "raftsim-explain/2"),
                KEY("scenario", report->run->scenario->given_name), KEY("seed", report->run->seed));
     notes_add_json(tree, report->run->scenario);
     action_notes_add_json(tree, report->run);

@@ -6,10 +6,11 @@
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/connections.h"
+#include "sim/explain/findings.h"
 #include "sim/explain/page/picture/parts.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
-#include "sim/explain/summary.h"
+#include "sim/explain/subject.h"
 #include "sim/explain/timeline.h"
 #include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
@@ -239,7 +240,7 @@ static cJSON *outage_to_json(const struct page_source *source, const struct outa
                   KEY("end", microseconds_json(outage->end_ns)),
                   KEY("cause", describe_episode_cause(source->explain, outage_index)),
                   KEY("leader", outage->leader), KEY("parts", failover_phases_json(outage)),
-                  KEY("told", lines_to_json(episode_lines(source->explain, outage_index))));
+                  KEY("told", lines_to_json(timeline_of_outage(source->explain, outage_index))));
 }
 
 /* Adds the array "outages" with the Raft and partition outages. If there are topics, also adds the
@@ -328,33 +329,12 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
                                   KEY("told", lines_to_json(violation_lines(source->explain))))));
 }
 
-/* Describes a subject that is no outage. The words for outages would make it sound like one. */
-static const char *no_outage_text(const struct explain *explain, const struct focus *focus)
+/* Returns the timeline that `explain` prints by default. */
+static cJSON *timeline_json(struct explain explain)
 {
-    const struct interval wait = focus->routine_wait.part.time;
-    return SENTENCES(IF(focus->routine_wait.check,
-                        "The wait that %s measured began at %s and took %s.",
-                        focus->routine_wait.check->text, str_at(wait.from_ns),
-                        str_span(interval_length_ns(wait))),
-                     IF(focus->fault, "The action \"%s\" at %s caused no failover.",
-                        deed_text(&explain->page, focus->fault), str_at(focus->fault->began_ns)));
-}
-
-/* A story about a partition or a client is told as briefly as `explain` does by default, without
- * unrelated elections. The picture does not show why a producer's wait outlasted an election. */
-static const char *gist_text(const struct explain *explain, const struct focus *focus)
-{
-    static const struct explain_options by_default;
-    const struct story story = story_of(explain);
-    struct explain teller = *explain;
-    if (story.kind == STORY_OF_PARTITION || story.kind == STORY_OF_CLIENT)
-        teller.options = &by_default;
-    const char *summary = summary_text(&teller);
-    const char *faults =
-        story.kind == STORY_OF_PARTITION ? partition_faults_text(explain, &story.partition) : "";
-    return SENTENCES(no_outage_text(explain, focus), summary, faults,
-                     story.partition.found ? partition_old_leader_text(explain, &story.partition)
-                                           : "");
+    const struct run_part part = part_to_explain(explain.run);
+    explain.options = &(struct explain_options){0};
+    return lines_to_json(timeline_of_part(&explain, part));
 }
 
 /* The head lists the faults as they were planned. This names those that never began, except for
@@ -377,21 +357,15 @@ static const char *unfired_actions_text(const struct run *run)
     return IF(unfired.count, "%s never fired", strs_and(unfired));
 }
 
-/* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay
+/* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, timeline, replay
  * command, end time and event counts. */
-static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
+static void add_verdict_and_timeline(const struct page_source *source, cJSON *tree)
 {
     const struct run *run = source->report->run;
     struct head head = run_head(source->report);
     if (head.judgement.word != JUDGED_PASS && !source->report->live)
         head.ran = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
     findings_add_caveat(&head.findings, unfired_actions_text(run));
-    struct explain explain = *source->explain;
-    explain.below_head = true;
-    /* After a routine wait, the text goes on with the run's outages. */
-    const struct focus *focus = &source->focus;
-    explain.pictured =
-        focus->routine_wait.check && focus->subject.check ? &(struct subject){0} : &focus->subject;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
              KEYS_OF(head_to_json(&head)));
@@ -401,7 +375,9 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
              KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
-             KEY("gist", gist_text(&explain, focus)), KEY("replay", report_replay(source->report)),
+             KEY("findings", findings_text(source->explain)),
+             KEY("timeline", timeline_json(*source->explain)),
+             KEY("replay", report_replay(source->report)),
              KEY("end", microseconds_json(run->simulated_ns)),
              KEY("count", source->recording->count), KEY("seen", source->recording->seen));
 }
@@ -419,7 +395,7 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
 cJSON *page_data_json(const struct page_source *source)
 {
     cJSON *tree = cJSON_CreateObject();
-    add_verdict_and_summary(source, tree);
+    add_verdict_and_timeline(source, tree);
     add_objectives_json(source->report->run, tree);
     const struct results results = results_of_run(source->report->run);
     results_add_boxes_json(&results, tree);

@@ -92,7 +92,7 @@ function showViolation(scene) {
     $('why').append(element('p', words), makeEventList(scene, story),
       element('h2', 'What led to it'), told);
   } else {
-    $('why').append(element('p', facts.gist));
+    $('why').append(element('p', facts.findings));
   }
   $('why').scrollTop = 0;
   const back = units => scale.time(scale.place(broken.at) - units * scale.usual);
@@ -138,7 +138,7 @@ function showOutage(scene, i, glides) {
   /* Leave room to show the next leader. */
   const after = outage.partitions ? Math.max(span / 8, 2 * scale.usual) : 2 * scale.usual;
   showWithLimit(scene, from, scale.time(scale.place(end) + after), glides);
-  const name = outageName(facts, i), told = outage.told ?? facts.partitions?.told ?? [];
+  const name = outageName(facts, i), told = outage.told ?? [];
   scene.outage = i;
   $('which').textContent = name;
   $('before').disabled = i === 0;
@@ -362,7 +362,9 @@ function showVerdictAndResults({facts}) {
   fillExplanationList($('head'), facts.head ?? []);
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
   $('results').replaceChildren(...(facts.results ?? []).map(makeResultTile));
-  $('gist').textContent = facts.gist;
+  $('findings').textContent = facts.findings;
+  $('findings').hidden = !facts.findings;
+  fillExplanationList($('timeline'), facts.timeline ?? []);
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;
 }

@@ -1,0 +1,242 @@
+/* Adds measured waits to a timeline: those of Raft's clients, and the one that it is about. */
+#include "sim/cluster/sets.h"
+#include "sim/explain/long_wait.h"
+#include "sim/explain/timeline_parts.h"
+#include "sim/observe/harms/outages.h"
+#include "sim/observe/measure/outage.h"
+#include "sim/observe/metrics/waits.h"
+#include "sim/observe/run/account.h"
+#include "sim/show/subject.h"
+
+/* ---- Raft's clients ---- */
+
+static void add_client_wait(struct timeline *timeline, const struct service_wait *wait)
+{
+    const char *noun = wait->flow.kind == FLOW_READS ? "read" : "command";
+    const char *length = str_span(wait_length_ns(wait));
+    uint32_t client = wait->flow.number;
+    timeline_add_event(
+        timeline,
+        (struct timeline_event){
+            .at_ns = wait->to_ns,
+            .text = wait->open
+                        ? str("Client %u had completed no %s for %s", client, noun, length)
+                        : str("Client %u completed a %s, after a wait of %s", client, noun, length),
+            .repeat = str("client %u waited for a %s", client, noun),
+            .length_ns = wait_length_ns(wait),
+            .of_client = true,
+            .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
+                         client == timeline->part.client});
+}
+
+/* Adds one row for the client's requests with this end that were under way in the period. The
+ * outages account for a slow success, so that counts only if there was a leader throughout. */
+static void add_requests(struct timeline *timeline, uint32_t client, enum request_end end)
+{
+    const struct explain *explain = timeline->explain;
+    const struct slow_requests *all = &explain->watch->requests;
+    struct raft_set nodes = {0};
+    uint64_t count = 0, longest_ns = 0, first_ns = NS_MAX, last_ns = 0;
+    for (const struct slow_request *one = all->items; one < all->items + all->count; one++) {
+        if (one->client != client || one->end != end ||
+            one->time.from_ns > timeline->period.to_ns ||
+            one->time.to_ns < timeline->period.from_ns ||
+            (end == REQUEST_SUCCEEDED && leaderless_ns_during(explain->run, one->time)))
+            continue;
+        count++;
+        if (one->node)
+            raft_set_add(&nodes, one->node);
+        longest_ns = max_u64(longest_ns, interval_length_ns(one->time));
+        first_ns = min_u64(first_ns, one->time.to_ns);
+        last_ns = max_u64(last_ns, one->time.to_ns);
+    }
+    if (!count)
+        return;
+    const char *result = "failed";
+    if (end == REQUEST_TIMED_OUT)
+        result = str("timed out after %s",
+                     str_duration(explain->page.scenario->clients[client - 1].timeout_ns));
+    else if (end == REQUEST_SUCCEEDED)
+        result = str("took %s%s", IF(count > 1, "up to "), str_span(longest_ns));
+    timeline_add_event(
+        timeline,
+        (struct timeline_event){
+            .at_ns = first_ns,
+            .text = str("%s of client %u%s %s%s",
+                        count > 1 ? str_counted(count, "request") : "A request", client,
+                        IF(!set_empty(&nodes), " to %s", names_text(explain, &nodes)), result,
+                        IF(last_ns > first_ns, ", the last at %s", str_at(last_ns))),
+            .essential = client == timeline->part.client});
+}
+
+void timeline_add_raft_clients(struct timeline *timeline)
+{
+    const struct scenario *scenario = timeline->explain->page.scenario;
+    const struct service *service = measures_service(timeline->explain->run->measures);
+    for (uint32_t client = 1; client <= scenario->client_count; client++)
+        for (enum request_end end = REQUEST_SUCCEEDED; end < REQUEST_OPEN; end++)
+            if (!client_uses_topic(&scenario->clients[client - 1]))
+                add_requests(timeline, client, end);
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++)
+        if (is_client_commands_or_reads(wait->flow) &&
+            !client_uses_topic(&scenario->clients[wait->flow.number - 1]) &&
+            overlaps_period(timeline->period, wait->from_ns, wait->to_ns))
+            add_client_wait(timeline, wait);
+}
+
+/* ---- the part ---- */
+
+static bool lasts_to_end(const struct explain *explain, struct run_part part)
+{
+    return part.time.to_ns >= explain->run->simulated_ns;
+}
+
+static const struct client_plan *client_of(const struct explain *explain, struct run_part part)
+{
+    return part.client ? &explain->page.scenario->clients[part.client - 1] : NULL;
+}
+
+static const char *slow_request_text(const struct explain *explain, struct run_part part)
+{
+    const struct client_plan *client = client_of(explain, part);
+    const char *from = str_at(part.time.from_ns), *length = str_span(interval_length_ns(part.time));
+    if (!part.partition)
+        return str("A request that client %u sent at %s %s %s later.", part.client, from,
+                   lasts_to_end(explain, part) ? "was still unanswered when the run ended,"
+                                               : "succeeded",
+                   length);
+    const char *record = str("A record that was produced for %s at %s",
+                             partition_name_of(explain, part.partition - 1), from);
+    if (client && client->group)
+        return str("%s reached group %s %s later.", record, client->group, length);
+    return lasts_to_end(explain, part)
+               ? str("%s was still unacknowledged when the run ended, %s later.", record, length)
+               : str("%s was acknowledged %s later.", record, length);
+}
+
+/* Returns true if the wait has a row already. A short or partial one does not. */
+static bool has_row_for_wait(const struct timeline *timeline)
+{
+    for (size_t i = 0; i < timeline->count; i++)
+        if (timeline->events[i].essential &&
+            timeline->events[i].at_ns == timeline->part.time.to_ns &&
+            timeline->events[i].length_ns == interval_length_ns(timeline->part.time) &&
+            timeline->events[i].of_client)
+            return true;
+    return false;
+}
+
+static const char *wait_text(const struct explain *explain, struct run_part part)
+{
+    const struct client_plan *client = client_of(explain, part);
+    const char *since =
+        str("for %s, since %s", str_span(interval_length_ns(part.time)), str_at(part.time.from_ns));
+    if (client && client->group)
+        return str("Group %s had waited %s", client->group, since);
+    if (client)
+        return str("Client %u had waited %s", part.client, since);
+    return str("%s had acknowledged no writes %s", partition_name_of(explain, part.partition - 1),
+               since);
+}
+
+/* A failover may include a time in which the old leader still worked. */
+static const char *failover_text(const struct explain *explain, struct run_part part)
+{
+    const struct measures *measures = explain->run->measures;
+    const char *name = partition_name_of(explain, part.partition - 1);
+    const char *length = str_span(interval_length_ns(part.time));
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);)
+        if (one.who.number == part.partition - 1 && one.from_ns <= part.time.from_ns &&
+            part.time.from_ns < one.to_ns && one.failover->lost &&
+            one.failover->stopped_ns > part.time.from_ns)
+            return str("For %s, the leader of %s was being replaced", length, name);
+    if (leader_was_alone(measures, part.partition - 1, part.time))
+        return str("For %s, %s had %s", length, name, LEADER_WITHOUT_FOLLOWERS);
+    return str("For %s, %s had no working leader%s", length, name,
+               deposed_leader_clause(measures, part.partition - 1, part.time));
+}
+
+static void add_part(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct run_part part = timeline->part;
+    if (part.kind == PART_REQUEST)
+        timeline_require(timeline, part.time.to_ns, slow_request_text(explain, part));
+    else if (part.kind == PART_WAIT && !has_row_for_wait(timeline))
+        timeline_require(timeline, part.time.to_ns, wait_text(explain, part));
+    else if (part.kind == PART_PARTITION)
+        timeline_require(timeline, part.time.from_ns, failover_text(explain, part));
+    else if (part.kind == PART_WRITES)
+        timeline_require(timeline, part.time.from_ns,
+                         str("For %s, %s was unavailable for writes",
+                             str_span(interval_length_ns(part.time)),
+                             partition_name_of(explain, part.partition - 1)));
+    else if (part.kind == PART_FAILURES && part.partition)
+        timeline_require(timeline, part.time.from_ns,
+                         str("Requests of client %u failed from here until %s", part.client,
+                             str_at(part.time.to_ns)));
+}
+
+/* ---- harms ---- */
+
+/* Names the nodes that held lost data: they lost their disks, or never restart. */
+static const char *data_loss_cause_text(const struct explain *explain)
+{
+    struct raft_set gone = {{0}}, erased = {{0}};
+    for (uint32_t node = 1; node <= explain->cluster->node_count; node++)
+        if (has_lost_disk(explain->cluster, node))
+            raft_set_add(&erased, node);
+        else if (is_permanently_down(explain, node))
+            raft_set_add(&gone, node);
+    const char *cause =
+        JOIN(", ",
+             IF(!set_empty(&erased), "%s lost %s", names_text(explain, &erased),
+                raft_set_count(&erased) == 1 ? "its disk" : "their disks"),
+             IF(!set_empty(&gone), "%s in the scenario restarts %s",
+                set_empty(&erased) ? "Nothing" : "nothing", names_text(explain, &gone)));
+    return str("%s, and no other node has that data.", cause);
+}
+
+/* Describes a harm that no trace event begins, or returns "". */
+static const char *harm_text(const struct explain *explain, enum harm_id id)
+{
+    const struct run *run = explain->run;
+    uint32_t node = run->account.signs[id].subject;
+    if (id == HARM_apply_stalled) {
+        const struct apply_stalls stalls = apply_stalls_of(run->measures, explain->cluster);
+        return str("For %s, %s applied no entries", str_span(stalls.length_ns),
+                   name_of(explain, stalls.node));
+    }
+    if (id == HARM_followers_behind)
+        return node ? str("From here on, %s was behind in applying committed entries",
+                          name_of(explain, node))
+                    : "From here on, some committed entries were not applied on any node";
+    if (id == HARM_membership_lost)
+        return str(
+            "%s removed %s and never added it again, so it gets no entries and cannot be elected",
+            explain->cluster->nodes[node]->departure == DEPARTURE_DEAD ? "Autopilot" : "The leader",
+            name_of(explain, node));
+    return "";
+}
+
+void timeline_add_figures(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct run *run = explain->run;
+    const struct judge *judge = &explain->cluster->stream->judge;
+    add_part(timeline);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct run_part part = harms_have(run->account.harms, id)
+                                         ? subject_of_harm(run, id).part
+                                         : (struct run_part){0};
+        if (part.kind && timeline_covers(timeline, part.time.from_ns))
+            timeline_require(timeline, part.time.from_ns, harm_text(explain, id));
+    }
+    if (harms_have(run->account.harms, HARM_data_lost) &&
+        !stream_find_loss(explain->cluster->stream) && !measured_count(explain, "produce.lost") &&
+        timeline_covers(timeline, run->simulated_ns))
+        timeline_require(timeline, run->simulated_ns, data_loss_cause_text(explain));
+    if (judge->broken && timeline_covers(timeline, judge->at_ns))
+        timeline_require(timeline, judge->at_ns, str("The rule %s was broken", judge->rule));
+}
