@@ -49,6 +49,9 @@ enum request_outcome vote_request_outcome(const struct campaign *campaign,
         return ANSWER_REFUSED;
     if (ballot->answer_lost && ballot->granted)
         return ANSWER_REPLY_LOST;
+    /* A connection may hold a request until its receiver goes down, long after the campaign. */
+    if (ballot->lost == 1 + LOSS_DOWN && campaign->ended && ballot->lost_ns > campaign->ended_ns)
+        return ANSWER_TRAVELS;
     if (ballot->lost && ballot->arrived_ns == NONE_NS)
         return of_loss(ballot);
     if (ballot->sent_ns == NONE_NS)
@@ -277,16 +280,17 @@ static const char *reason_text(const struct explain *explain, uint32_t at,
         return str("for %s", alone && ballot->a == ballot->voter
                                  ? "itself"
                                  : name_of(explain, (uint32_t)ballot->a));
-    if (answer == ANSWER_LOG)
+    if (answer == ANSWER_LOG && !is_brief(explain))
         return translated(explain,
                           "(index %" PRIu64 ", term %" PRIu64 ") than %s (index %" PRIu64
                           ", term %" PRIu64 ")",
                           ballot->b, ballot->a, name_of(explain, explain->page.campaigns[at].node),
                           start->log_last, start->log_term);
     if (answer == ANSWER_LEASE || answer == ANSWER_LEADER)
-        return JOIN(" ", ballot->a ? name_of(explain, (uint32_t)ballot->a) : "",
-                    IF(answer == ANSWER_LEASE && alone && ballot->b != NONE_NS, "(at %s)",
-                       str_at(ballot->b)));
+        return JOIN(
+            " ", ballot->a ? name_of(explain, (uint32_t)ballot->a) : "",
+            IF(answer == ANSWER_LEASE && alone && ballot->b != NONE_NS && !is_brief(explain),
+               "(at %s)", str_at(ballot->b)));
     return IF(answer == ANSWER_STALE && ballot->a, "(%" PRIu64 ")", ballot->a);
 }
 
@@ -307,6 +311,7 @@ static const char *group_text(const struct explain *explain, uint32_t at,
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         bool alike = ballot->a == first->a && (answer == ANSWER_LEASE || ballot->b == first->b);
+        alike |= answer == ANSWER_LOG && is_brief(explain);
         if (vote_request_outcome(campaign, ballot) != answer || !alike ||
             raft_set_has(said, ballot->voter) ||
             leads_itself(answer, ballot) != leads_itself(answer, first))
@@ -320,9 +325,10 @@ static const char *group_text(const struct explain *explain, uint32_t at,
         JOIN(" ", names_text(explain, &group),
              phrase_text(explain, answer_phrases[answer].words, raft_set_count(&group)),
              reason_text(explain, at, first, &group));
-    return SENTENCES(str("%s.", refusal), answer != ANSWER_CUT && answer != ANSWER_DOWN
-                                              ? delayed_vote_text(explain, at, first)
-                                              : "");
+    return SENTENCES(str("%s.", refusal),
+                     answer != ANSWER_CUT && answer != ANSWER_DOWN && !is_brief(explain)
+                         ? delayed_vote_text(explain, at, first)
+                         : "");
 }
 
 static const char *refusals_text(const struct explain *explain, uint32_t at)

@@ -66,22 +66,6 @@ const char *delayed_message_text(const struct explain *explain, const struct mes
               delay_phrase_text(explain, wait));
 }
 
-const struct message_wait *ignore_delay_if_partitioned(const struct explain *explain,
-                                                       const struct message_wait *wait,
-                                                       uint64_t until_ns)
-{
-    if (!wait)
-        return NULL;
-    const struct fault_query query = {.during = timespan_at(wait_sent_ns(wait)),
-                                      .from = wait->stall.node,
-                                      .to = wait->stall.peer,
-                                      .effects = EFFECT(PARTITIONS)};
-    const struct deed *fault = fault_find(explain->cluster, query);
-    return fault && fault_end_for_ns(explain->cluster, fault, &query) >= min_u64(until_ns, NS_MAX)
-               ? NULL
-               : wait;
-}
-
 /* ---- campaigns ---- */
 
 const struct message_wait *delay_causing_campaign(const struct explain *explain, uint32_t campaign)

@@ -15,12 +15,6 @@ const struct message_wait *delay_blocking_vote(const struct explain *explain, ui
 const char *delayed_vote_text(const struct explain *explain, uint32_t campaign,
                               const struct watched_vote *ballot);
 
-/* Filters out a message delay that needs no explanation: returns NULL if a network partition
- * blocked the message until `until_ns`, and `wait` otherwise. */
-const struct message_wait *ignore_delay_if_partitioned(const struct explain *explain,
-                                                       const struct message_wait *wait,
-                                                       uint64_t until_ns);
-
 /* Returns a verb phrase that says what happened to the message, such as "was held up for 1.5 s". */
 const char *delay_phrase_text(const struct explain *explain, const struct message_wait *wait);
 /* Returns a full sentence about the delayed message. Returns "" if `wait` is NULL. */

@@ -11,7 +11,7 @@
 uint64_t failover_length_ns(const struct run *run, const struct partition_episode *failover);
 static inline struct run_part part_of_partition_outage(const struct partition_outage *outage)
 {
-    return (struct run_part){outage->episode ? PART_PARTITION : PART_OTHER,
+    return (struct run_part){outage->episode ? PART_PARTITION : PART_NONE,
                              {outage->from_ns, outage->to_ns},
                              0,
                              outage->partition + 1};

@@ -3,6 +3,7 @@
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/partition_log.h"
 #include "sim/observe/run/account.h"
+#include "sim/show/focus.h"
 #include "sim/show/run_judgement.h"
 #include "sim/study/batch/checks.h"
 
@@ -118,6 +119,16 @@ struct run_part part_to_explain(const struct run *run)
         client_uses_topic(&run->scenario->clients[part.client - 1]))
         part.partition = partition_of_client(run, part);
     return part;
+}
+
+struct interval period_to_explain(const struct run *run, struct run_part part)
+{
+    const struct subject subject = subject_to_explain(run);
+    const struct focus focus = run_focus(run);
+    if (focus.passed || !focus.words || !subjects_are_same(&subject, &focus.subject))
+        return part.time;
+    return (struct interval){min_u64(part.time.from_ns, focus.from_ns),
+                             max_u64(part.time.to_ns, min_u64(focus.to_ns, run->simulated_ns))};
 }
 
 uint32_t main_outage_during(const struct explain *explain, struct interval time)

@@ -16,6 +16,10 @@ struct subject subject_to_explain(const struct run *run);
  * no time, and the run so far for a broken rule. Without a subject it is the longest outage, or the
  * whole run if there is none. A part that concerns topics always names a partition. */
 struct run_part part_to_explain(const struct run *run);
+/* Returns the part's time. If the subject is a total or a count, widens it to all that adds to
+ * that.
+ */
+struct interval period_to_explain(const struct run *run, struct run_part part);
 /* Returns the index of the Raft outage that overlaps the time most, or NO_EPISODE. The cold start
  * counts only if no other outage overlaps the time. */
 uint32_t main_outage_during(const struct explain *explain, struct interval time);

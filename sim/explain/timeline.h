@@ -6,9 +6,12 @@
 #include "sim/explain/words.h"
 #include "sim/observe/measure/part.h"
 
-/* Lists what happened in the part and what led to it: to its partition, or else to the Raft
- * cluster and its clients. Without -v, a long timeline is cut to about ten rows. */
-struct lines timeline_of_part(const struct explain *explain, struct run_part part);
+/* Lists what happened in the period that the verdict is about, and what led to it: to its
+ * partition, or else to the Raft cluster and its clients. Without -v, a long timeline is cut to
+ * about ten rows. */
+struct lines timeline_of_verdict(const struct explain *explain);
+/* The same for any part that names a partition. */
+struct lines timeline_of_partition(const struct explain *explain, struct run_part part);
 /* Lists what happened to the Raft cluster in one of its outages, without the clients. */
 struct lines timeline_of_outage(const struct explain *explain, uint32_t outage_index);
 /* Returns a JSON array of {at_ms, what, text}. A row that counts those left out has no at_ms. */

@@ -26,7 +26,8 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
             .length_ns = wait_length_ns(wait),
             .of_client = true,
             .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
-                         client == timeline->part.client});
+                         client == timeline->part.client,
+            .notable = client == timeline->part.client});
 }
 
 /* Adds one row for the client's requests with this end that were under way in the period. The
@@ -199,8 +200,9 @@ static const char *data_loss_cause_text(const struct explain *explain)
 }
 
 /* Describes a harm that no trace event begins, or returns "". */
-static const char *harm_text(const struct explain *explain, enum harm_id id)
+static const char *harm_text(const struct timeline *timeline, enum harm_id id, struct run_part part)
 {
+    const struct explain *explain = timeline->explain;
     const struct run *run = explain->run;
     uint32_t node = run->account.signs[id].subject;
     if (id == HARM_apply_stalled) {
@@ -213,10 +215,10 @@ static const char *harm_text(const struct explain *explain, enum harm_id id)
                           name_of(explain, node))
                     : "From here on, some committed entries were not applied on any node";
     if (id == HARM_membership_lost)
-        return str(
-            "%s removed %s and never added it again, so it gets no entries and cannot be elected",
-            explain->cluster->nodes[node]->departure == DEPARTURE_DEAD ? "Autopilot" : "The leader",
-            name_of(explain, node));
+        return str("%s was removed for good, so it gets no entries and cannot be elected",
+                   name_of(explain, node));
+    if (id == HARM_backlog && part.partition == timeline->part.partition)
+        return str("For %s, most requests were slow", str_span(interval_length_ns(part.time)));
     return "";
 }
 
@@ -231,7 +233,7 @@ void timeline_add_figures(struct timeline *timeline)
                                          ? subject_of_harm(run, id).part
                                          : (struct run_part){0};
         if (part.kind && timeline_covers(timeline, part.time.from_ns))
-            timeline_require(timeline, part.time.from_ns, harm_text(explain, id));
+            timeline_require(timeline, part.time.from_ns, harm_text(timeline, id, part));
     }
     if (harms_have(run->account.harms, HARM_data_lost) &&
         !stream_find_loss(explain->cluster->stream) && !measured_count(explain, "produce.lost") &&

@@ -17,6 +17,7 @@ struct timeline_event {
     const char *repeat;
     uint64_t length_ns; /* what a folded row adds up, or 0 */
     uint32_t count;     /* how many events it stands for, once others are folded into it */
+    bool begins_row;    /* it shares no row with the events before it */
     bool of_client;     /* it ends a wait of a client or a partition */
     bool essential;     /* it is neither folded nor left out */
     bool notable;       /* it may be folded, but is not left out */
@@ -78,7 +79,7 @@ void timeline_add_event(struct timeline *timeline, struct timeline_event event);
 void timeline_add(struct timeline *timeline, uint64_t at_ns, const char *text);
 /* Adds an essential event. */
 void timeline_require(struct timeline *timeline, uint64_t at_ns, const char *text);
-/* Makes one row per millisecond with events. */
+/* Makes one row per millisecond with events, and one per campaign. */
 struct lines timeline_rows(struct timeline *timeline);
 
 /* ---- timeline_cluster.c ---- */

@@ -33,14 +33,17 @@ static const char *loss_text(const struct explain *explain, uint32_t index)
                : str("%swas the %s. %s.", subject, leader_noun(explain), str_capital(cause));
 }
 
-/* Without -v, only one delayed message is listed, and none that a network partition blocked. */
-static void add_delays(struct timeline *timeline, struct found_delays delays, struct interval time)
+/* Without -v, only one delayed message is listed, and none that a fault blocked while it lasted. */
+static void add_delays(struct timeline *timeline, struct found_delays delays, uint64_t at_ns,
+                       const struct deed *fault)
 {
     const struct explain *explain = timeline->explain;
     for (uint32_t i = 0; i < delays.count; i++) {
-        if (is_brief(explain) && !ignore_delay_if_partitioned(explain, delays.items[i], time.to_ns))
+        const struct message_wait *delay = delays.items[i];
+        if (is_brief(explain) && fault &&
+            (delay->end != WAIT_ARRIVED || delay->stall.at_ns <= fault_end_ns(fault)))
             continue;
-        timeline_add(timeline, time.from_ns, delayed_message_text(explain, delays.items[i]));
+        timeline_add(timeline, at_ns, delayed_message_text(explain, delay));
         if (is_brief(explain))
             return;
     }
@@ -52,15 +55,14 @@ static void add_lost_leader(struct timeline *timeline, uint32_t index)
     const struct explain *explain = timeline->explain;
     const struct episode *outage = &explain->page.episodes[index];
     const struct lost_leader *former = &explain->watch->lost_leaders[index];
-    uint64_t end_ns = outage->begin_ns + outage_duration_ns(explain->run, outage);
     bool was_heard = former->runs && former->role == RAFT_LEADER &&
                      former->heard_ns > outage->begin_ns + explain->cluster->shortest_timeout_ns;
     timeline_add(timeline, outage->begin_ns,
                  IF(was_heard, "%s kept sending %s until %s", name_of(explain, outage->lost),
                     leader_heartbeat_noun(explain), str_at(former->heard_ns)));
     timeline_add(timeline, outage->begin_ns, late_heartbeat_text(explain, index));
-    add_delays(timeline, delays_of_lost_leader(explain, index),
-               (struct interval){outage->begin_ns, end_ns});
+    add_delays(timeline, delays_of_lost_leader(explain, index), outage->begin_ns,
+               fault_causing_outage(explain, outage));
     timeline_add(timeline, outage->noticed_ns, step_down_text(explain, index));
 }
 
@@ -89,6 +91,7 @@ static void add_outage(struct timeline *timeline, uint32_t index)
             loss.text, str("%s resumed %s later, without an election.", lost, str_span(length_ns)));
         loss.repeat = str("%s stalled", lost);
         loss.length_ns = length_ns;
+        loss.notable = true;
     } else if (index) {
         loss.repeat =
             explain->watch->lost_leaders[index].up ? str("a running %s was lost", noun) : NULL;
@@ -99,8 +102,7 @@ static void add_outage(struct timeline *timeline, uint32_t index)
     if (outage->outcome == OUTCOME_RESUMED)
         return;
     if (has_details)
-        add_delays(timeline, delays_of_new_leader(explain, index),
-                   (struct interval){outage->elected_ns, outage->end_ns});
+        add_delays(timeline, delays_of_new_leader(explain, index), outage->elected_ns, NULL);
     bool is_failover = index && outage->outcome == OUTCOME_ELECTED;
     timeline_add_event(
         timeline, (struct timeline_event){
@@ -108,7 +110,8 @@ static void add_outage(struct timeline *timeline, uint32_t index)
                       .text = outage_end_text(explain, outage),
                       .repeat = is_failover ? str("the cluster waited for a new %s", noun) : NULL,
                       .length_ns = length_ns,
-                      .essential = is_main || outage->outcome == OUTCOME_OPEN});
+                      .essential = is_main || outage->outcome == OUTCOME_OPEN,
+                      .notable = true});
 }
 
 /* Names the leader of a period in which none was lost. */
@@ -153,11 +156,17 @@ static bool shows_campaign(const struct timeline *timeline, const struct campaig
     return campaign->at_ns >= timeline->period.from_ns && campaign->at_ns < timeline->period.to_ns;
 }
 
-/* Without -v, a pre-vote that was won quickly shows only as the campaign that followed it. */
-static bool is_routine_prevote(const struct explain *explain, const struct campaign *campaign)
+/* Without -v, a pre-vote that was won quickly shows only as the campaign that followed it. An
+ * election that ended another outage than the main one shows only as that end. */
+static bool is_routine(const struct timeline *timeline, const struct campaign *campaign)
 {
-    return is_brief(explain) && campaign->prevote && campaign->won &&
-           campaign->ended_ns - campaign->at_ns < explain->cluster->shortest_timeout_ns / 4;
+    const struct explain *explain = timeline->explain;
+    if (!is_brief(explain) || !campaign->won)
+        return false;
+    if (campaign->prevote)
+        return campaign->ended_ns - campaign->at_ns < explain->cluster->shortest_timeout_ns / 4;
+    return campaign->episode != NO_EPISODE && campaign->episode != timeline->outage &&
+           explain->page.episodes[campaign->episode].term == campaign->term;
 }
 
 static void add_campaign(struct timeline *timeline, uint32_t at)
@@ -182,6 +191,7 @@ static void add_campaign(struct timeline *timeline, uint32_t at)
                       .at_ns = campaign->at_ns,
                       .text = SENTENCES(delay, timeout, campaign_text(explain, at)),
                       .repeat = repeat,
+                      .begins_row = true,
                       .essential = is_winner ||
                                    (outage && at == deposing_campaign(explain, timeline->outage))});
 }
@@ -207,6 +217,7 @@ static void add_split_vote(struct timeline *timeline, const struct term_begun *t
                           explain, "The vote of term %" PRIu64 " was split between %s",
                           explain->page.campaigns[first].term, names_text(explain, &candidates)),
                       .repeat = "the vote was split",
+                      .begins_row = true,
                       .notable = true});
 }
 
@@ -217,7 +228,7 @@ static void add_campaigns(struct timeline *timeline)
     const struct term_begun *terms;
     uint32_t term_count = measures_terms(explain->run->measures, &terms), first = 0;
     for (uint32_t i = 0; i < explain->page.campaign_count; i++)
-        if (shows_campaign(timeline, &campaigns[i]) && !is_routine_prevote(explain, &campaigns[i]))
+        if (shows_campaign(timeline, &campaigns[i]) && !is_routine(timeline, &campaigns[i]))
             add_campaign(timeline, i);
     for (const struct term_begun *term = terms; term < terms + term_count; term++) {
         while (first < explain->page.campaign_count &&
@@ -318,6 +329,7 @@ static void add_snapshots(struct timeline *timeline)
         timeline_require(timeline, worst->end_ns, catch_up_text(explain->cluster, worst));
 }
 
+/* Only -v lists these. */
 static void add_disconnects(struct timeline *timeline)
 {
     const struct waits *waits = &timeline->explain->watch->waits;

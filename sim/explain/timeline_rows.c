@@ -10,7 +10,7 @@
 
 enum {
     BRIEF_ROWS = 10,
-    OPTIONAL_ROWS_MIN = 5, /* these are shown however many rows are required */
+    OPTIONAL_ROWS_MIN = 3, /* these are shown however many rows are required */
     FOLDED_MIN = 3,
     VERBOSE_FOLDED_MIN = 21
 };
@@ -152,7 +152,8 @@ struct lines timeline_rows(struct timeline *timeline)
     fold_repetitions(timeline);
     for (size_t i = 0; i < timeline->count; i++) {
         const struct timeline_event *event = &timeline->events[i];
-        if (!count || strcmp(str_at(rows[count - 1].at_ns), str_at(event->at_ns)) != 0) {
+        if (!count || event->begins_row ||
+            strcmp(str_at(rows[count - 1].at_ns), str_at(event->at_ns)) != 0) {
             rows = str_scope_grow(rows, count, sizeof *rows);
             rows[count++] = (struct row){.at_ns = event->at_ns, .text = ""};
         }

@@ -43,6 +43,7 @@ struct watched_vote {
     bool refused, granted, held; /* held: the voter was blocked when it was asked */
     bool writing, written;       /* the voter began to store the vote; the vote is durable */
     uint64_t sent_ns, arrived_ns, answered_ns, heard_ns;
+    uint64_t lost_ns; /* if `lost` */
     /* `a` and `b` give the details of a refusal, depending on its reason:
      * - already voted: the node voted for;
      * - newer log: the voter's last term and index;

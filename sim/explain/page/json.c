@@ -257,13 +257,14 @@ static void add_instant(struct explain *explain, struct watch *watch, cJSON *tre
              KEY("state", lines_to_json(lines)));
 }
 
-static cJSON *tree_of_timeline(const struct explain *explain, struct run_part part)
+static cJSON *tree_of_timeline(const struct explain *explain, struct run_part part,
+                               struct lines rows)
 {
     return OBJECT(
         KEY("from_ms", tree_of_ms(part.time.from_ns)), KEY("to_ms", tree_of_ms(part.time.to_ns)),
         KEY_OR_NULL(part.client, "client", part.client),
         KEY_OR_NULL(part.partition, "partition", partition_name_of(explain, part.partition - 1)),
-        KEY("words", timeline_to_json(timeline_of_part(explain, part))));
+        KEY("words", timeline_to_json(rows)));
 }
 
 static cJSON *tree_of_partition_outages(const struct explain *explain)
@@ -272,8 +273,10 @@ static cJSON *tree_of_partition_outages(const struct explain *explain)
     struct partition_outage worst[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(explain->run, worst);
     cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < count && i < SHOWN_MAX; i++)
-        ADD_ITEM(list, tree_of_timeline(explain, part_of_partition_outage(&worst[i])));
+    for (uint32_t i = 0; i < count && i < SHOWN_MAX; i++) {
+        const struct run_part part = part_of_partition_outage(&worst[i]);
+        ADD_ITEM(list, tree_of_timeline(explain, part, timeline_of_partition(explain, part)));
+    }
     return list;
 }
 
@@ -291,8 +294,10 @@ static void add_run(const struct explain *explain, cJSON *tree)
              KEY("violation", lines_to_json(violation_lines(explain))));
     last_output_add_json(tree, explain->run->last_output.text);
     add_episodes(explain, tree);
+    struct run_part part = part_to_explain(explain->run);
+    part.time = period_to_explain(explain->run, part);
     struct recovery_steps recovery_steps = list_recovery_steps(explain);
-    ADD_KEYS(tree, KEY("timeline", tree_of_timeline(explain, part_to_explain(explain->run))),
+    ADD_KEYS(tree, KEY("timeline", tree_of_timeline(explain, part, timeline_of_verdict(explain))),
              KEY("partition_outages", tree_of_partition_outages(explain)),
              KEY("records_lost", lines_to_json(lost_records_lines(explain))),
              KEY("recovery", recovery_steps_json(&recovery_steps)),

@@ -10,7 +10,6 @@
 #include "sim/explain/page/picture/parts.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
-#include "sim/explain/subject.h"
 #include "sim/explain/timeline.h"
 #include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
@@ -332,9 +331,8 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
 /* Returns the timeline that `explain` prints by default. */
 static cJSON *timeline_json(struct explain explain)
 {
-    const struct run_part part = part_to_explain(explain.run);
     explain.options = &(struct explain_options){0};
-    return lines_to_json(timeline_of_part(&explain, part));
+    return lines_to_json(timeline_of_verdict(&explain));
 }
 
 /* The head lists the faults as they were planned. This names those that never began, except for
