@@ -15,6 +15,13 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
     const char *noun = wait->flow.kind == FLOW_READS ? "read" : "command";
     const char *length = str_span(wait_length_ns(wait));
     uint32_t client = wait->flow.number;
+    bool is_subject = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
+                      client == timeline->part.client;
+    /* The cold start has its own row. */
+    if (!is_subject && wait->first && !wait->open &&
+        belongs_to_cold_start(timeline->explain->run->measures, wait->flow,
+                              (struct interval){wait->from_ns, wait->to_ns}))
+        return;
     timeline_add_event(
         timeline,
         (struct timeline_event){
@@ -25,8 +32,7 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
             .repeat = str("client %u waited for a %s", client, noun),
             .length_ns = wait_length_ns(wait),
             .of_client = true,
-            .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
-                         client == timeline->part.client,
+            .essential = is_subject,
             .notable = client == timeline->part.client});
 }
 

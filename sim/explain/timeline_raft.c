@@ -84,7 +84,8 @@ static void add_outage(struct timeline *timeline, uint32_t index)
     uint64_t length_ns = outage_duration_ns(explain->run, outage);
     bool is_main = index == timeline->outage, has_details = is_main || !is_brief(explain);
     struct timeline_event loss = {.at_ns = outage->begin_ns,
-                                  .text = index ? loss_text(explain, index) : "The cluster started",
+                                  .text = index ? loss_text(explain, index)
+                                                : IF(has_details, "The cluster started"),
                                   .essential = is_main};
     if (outage->outcome == OUTCOME_RESUMED) {
         loss.text = SENTENCES(
