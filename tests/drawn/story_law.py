@@ -1,4 +1,4 @@
-"""Checks that the story of `explain` covers its subject's interval, client and partition, on random incidents.
+"""Checks that the timeline of `explain` covers its subject, with its figure and its faults, on random incidents.
 
 usage: story_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED"""
 import re
@@ -12,43 +12,42 @@ from objective_incidents import objective_incident
 from scenario_facts import Json
 
 
-def instants_ms(text: str) -> list[float]:
-    return [1000 * float(seconds) for seconds in re.findall(r"\b(\d+\.\d{3}) s\b", text)]
+def has_length(text: str, length_ms: float) -> bool:
+    """Lengths are printed with three digits."""
+    printed = (float(number) * {"ms": 1, "s": 1e3, "min": 6e4}[unit] for number, unit in re.findall(r"([\d.]+) (ms|s|min)\b", text))
+    return any(abs(one - length_ms) <= 0.006 * length_ms + 0.001 for one in printed)
 
 
-def is_among(at_ms: float, printed: list[float]) -> bool:
-    """Printed instants are rounded down to milliseconds."""
-    return any(-0.01 < at_ms - one < 1.01 for one in printed)
-
-
-def breaches(explained: Json) -> Iterator[str]:
-    subject, story, gist = explained["subject"], explained["story"], explained["gist"]
-    if story["from_ms"] > subject["from_ms"] or story["to_ms"] < subject["to_ms"]:
-        yield "the story does not cover the subject's interval"
+def breaches(explained: Json, text: str) -> Iterator[str]:
+    subject, timeline = explained["subject"], explained["timeline"]
+    if timeline["from_ms"] > subject["from_ms"] or timeline["to_ms"] < subject["to_ms"]:
+        yield "the timeline does not cover the subject's interval"
     for key in ("client", "partition"):
-        if subject[key] not in (None, story[key]):
-            yield f"the story is about another {key}"
-    if story["partition"] not in (None, (explained["timeline"] or {}).get("partition")):
-        yield "the timeline is about another partition"
-    if subject["kind"] == "rule":
-        return
-    # The fields must describe the words. A loss is dated by the timeline, and a failover may be dated by its end.
-    dated = instants_ms(gist)
-    if subject["harm"] == "data-lost" and story["partition"]:
-        dated += instants_ms(" ".join(row["what"] for row in explained["timeline"]["words"]))
-    bounds = (subject["from_ms"], subject["to_ms"], story["from_ms"], story["to_ms"])
-    if story["from_ms"] > 0 and not any(is_among(at_ms, dated) for at_ms in bounds):
-        yield "the summary does not date the story"
+        if subject[key] not in (None, timeline[key]):
+            yield f"the timeline is about another {key}"
+    times = [row["at_ms"] for row in timeline["words"]]
+    if not times or times != sorted(times):
+        yield "the rows are missing or out of order"
+    rows = " ".join(text.partition("\nTIMELINE")[2].partition("\n\n")[0].split())
+    measure = subject["measure"] or ""
+    if measure in ("failover_ms", "client.wait_ms", "outage.longest_ms") and not has_length(rows, subject["to_ms"] - subject["from_ms"]):
+        yield f"no row of the default text has the figure of {measure}"
+    for row in timeline["words"]:
+        for line in re.findall(r"(\(line \d+\)) began", row["text"]):
+            if line not in rows:
+                yield f"the default text leaves out the fault in {line}"
 
 
 @law("Raft", "Kafka")
-def story_covers_subject(case: Case) -> Iterator[str]:
-    """If the subject of `explain` has an interval, the story covers it, and is about the same client and partition."""
+def timeline_covers_subject(case: Case) -> Iterator[str]:
+    """If the subject of `explain` has an interval, the timeline covers it, and is about the same client and partition.
+    The default text keeps every fault, and the row with the subject's figure."""
     scenario = objective_incident(case.seed)
-    explained = json_output(case, "explain", case.save("incident", scenario), "--runs", "1")
+    path = case.save("incident", scenario)
+    explained = json_output(case, "explain", path, "--runs", "1")
     require(explained["subject"] and explained["subject"]["from_ms"] is not None)
     case.count(explained["subject"]["kind"], scenario)
-    yield from breaches(explained)
+    yield from breaches(explained, case.command("explain", path, "--runs", "1"))
 
 
 if __name__ == "__main__":

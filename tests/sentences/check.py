@@ -4,7 +4,7 @@ usage: check.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LEAST_PERCENT [MOST_UNCHECK
 Each seed gives two scenarios: an ordinary one, and one with any of the actions. The default text of both is checked.
 So is the JSON of the second, which holds the wording of -v, and its state at one instant (--at). Of a scenario
 with topics, only the controller's outages and that instant are checked here.
-claims.py and summary_claims.py define checkers: functions that verify the sentences that match a pattern. The output
+claims.py and timeline_claims.py define checkers: functions that verify the sentences that match a pattern. The output
 calls each such check a claim. advice_claims.py checks the cause and the advice by running the scenario again.
 
 Fails if a sentence is false, and prints how often each kind was false, with the sentences. The scenarios with false
@@ -21,23 +21,13 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).parent.parent / "drawn"))
 
 import advice_claims
-from claims import Context, Instant
+from claims import Instant
 from draw import MS, ordinary_scenario, random_scenario
 from facts import Facts
 from generator import Generator
-from raft_story import check_sentences, check_story, in_raft_terms, outage_starts, period_named_in
+from raft_story import check_rows, check_sentences, check_story, in_raft_terms, outage_starts
 
 FLAGS = ["--runs", "1", "--jobs", "1"]
-
-
-def paragraphs_by_outage(explained, with_summary):
-    """Yields (period, paragraphs about it) for each period without a leader: the startup and each outage."""
-    periods = explained["episodes"]
-    if with_summary:
-        yield period_named_in(explained["gist"], periods), [{"what": "gist", "text": explained["gist"]}]
-    for period in periods:
-        yield period, period["words"]
-    yield periods[-1], explained["while_a_leader_served"] + explained["recovery"]
 
 
 def explain(program, path, *flags):
@@ -62,10 +52,12 @@ def check_default_text(program, path, facts):
 
 
 def check_json(program, path, facts):
-    """Yields the results of check_sentences() for each outage in the JSON, and for one instant (--at)."""
+    """Yields the results of check_sentences() for each timeline in the JSON, and for one instant (--at)."""
     explained = explain(program, path, *FLAGS)
-    for period, paragraphs in paragraphs_by_outage(in_raft_terms(explained), with_summary="topics" not in facts.scenario):
-        yield from check_sentences(Context(facts, period), paragraphs)
+    rows = [row for outage in explained["episodes"] for row in outage["words"]] + explained["recovery"]
+    if "topics" not in facts.scenario:
+        rows += [row for row in explained["timeline"]["words"] if row not in rows]
+    yield from check_rows(facts, in_raft_terms(rows))
     at = round(explained["episodes"][-1]["at_ms"] + facts.scenario["seed"] * 97 % 3000) * MS + MS // 2
     if at < facts.end:
         yield from check_sentences(Instant(facts, at), in_raft_terms(explain(program, path, "--at", f"{at}ns"))["state"])

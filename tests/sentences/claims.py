@@ -5,7 +5,7 @@ returns a true value if the trace confirms the sentence. Some checkers also stor
 Context, because later sentences refer to it; those named select_... always do.
 
 In patterns, {n} is a node, {ns} a list of nodes, {t} an instant, {d} a duration, {i} a number, {x} a number of times
-and {w} any words. summary_claims.py has more checkers."""
+and {w} any words. timeline_claims.py has more checkers."""
 import re
 from dataclasses import dataclass
 
@@ -96,9 +96,8 @@ class Context:
             served.pop()
         self.lost = served[-1]["node"] if served else None
         self.term = served[-1]["term"] if served else 0
-        self.node = self.campaign = self.timeout = self.waited = self.timer_start = None
-        self.rivals: list = []
-        self.rows = 0  # This many rows of the table of campaigns have been read.
+        self.node = self.campaign = self.waited = None
+        self.at = Range(self.begin, self.begin)  # This is the time of the timeline's current row.
         self.label, self.paragraph, self.sentences = "", "", []
         self.during = Range(self.begin, self.end - 1)
 
@@ -179,10 +178,10 @@ def describes_fault(fault, words):
     return fits and words.startswith("power loss" if entry.get("power") else NOUNS[entry["do"]])
 
 
-@checks_sentence(r"(?:coincided with|the time of|been affected by|because of) .*\(line")
+@checks_sentence(r"(?:been affected by|because of) .*\(line")
 def faults_are_named(ctx):
     """Checks that each fault that the sentence cites by line number is described correctly."""
-    named = re.findall(r"(?:(?:was|with|time of|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
+    named = re.findall(r"(?:(?:was|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
                        r"(?:, (?:from|at) ([\d.]+ s))?", ctx.sentences[-1])
     return named and all(any(describes_fault(fault, words) and (not at or parse_instant(at).contains(fault.begin))
                              for fault in faults_on_line(ctx, int(line)))
@@ -190,13 +189,6 @@ def faults_are_named(ctx):
 
 
 # ---- how the leader was lost ----
-
-@checks_sentence("^{n} had been the leader since {t}")
-def lost_leader_and_start_match(ctx, node, since):
-    """Checks that `node` is the leader that was lost, and that it began to serve at the stated time."""
-    served = ctx.facts.find("serving", node=node, term=ctx.term)
-    return node == ctx.lost and since.contains(served[0]["at_ns"])
-
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
            "was wiped": "wipe", "was destroyed": "destroy", "restarted with a new address": "new-address",
@@ -217,13 +209,13 @@ def went_down(ctx, at, node, how):
     return ctx.facts.find("crashed", *at, node=node) and was_taken_down_by(ctx, node, how, *at)
 
 
-@checks_sentence("[Aa]t {t}:? {n} exited")
+@checks_sentence("At {t} {n} exited")
 def exited(ctx, at, node):
     """Checks that the node exited by itself, in a panic or after its removal."""
     return any("panic" in one["why"] or "remov" in one["why"] for one in ctx.facts.find("crashed", *at, node=node))
 
 
-@checks_sentence("[Aa]t {t}:? {n} was removed by an operator")
+@checks_sentence("At {t} {n} was removed by an operator")
 def was_removed(ctx, at, node):
     """Checks that the membership changed by the time `at`, after an action had begun to remove or replace the node."""
     return any(node in fault.nodes and ctx.facts.find("members", fault.begin, at.high)
@@ -235,63 +227,28 @@ def quorum_is_majority(_ctx, quorum, voters):
     return quorum == voters // 2 + 1
 
 
-@checks_sentence("[Tt]he election at startup took {d}")
-def startup_time_matches(ctx, length):
-    first = next(one for one in ctx.facts.find("serving") if one["node"])
-    return length.contains(first["at_ns"] - first["ago_ns"])
-
-
-@checks_sentence("^The cluster started without a leader")
-def started_without_leader(ctx):
-    return ctx.begin == 0
-
-
-@checks_sentence("[Aa]t {t}:? {n} got SIGTERM and (?!began to leave)")
+@checks_sentence("At {t} {n} got SIGTERM and (?!began to leave)")
 def got_sigterm(ctx, at, node):
     """Checks that a shutdown had begun in the node's process by then."""
     return was_taken_down_by(ctx, node, "was shut down", *at)
 
 
-@checks_sentence("^The disks of {ns} were wiped")
-def were_wiped(ctx, nodes):
-    """Checks that each node's next start after the wipe, if there was one, was without a term."""
-    wipes = ctx.facts.faults_between(ctx.begin, ctx.end, "wipe")
-    return all(any(node in wipe.nodes and not any(one["term"] for one in ctx.facts.find("started", wipe.begin, node=node)[:1])
-                   for wipe in wipes) for node in nodes)
-
-
-@checks_sentence("^{n} stopped being a voter at {t}, when an operator (?:removed it|made it a learner) .line {i}")
+@checks_sentence("^{n} stopped being a voter(?: at {t})?, when an operator (?:removed it|made it a learner) .line {i}")
 def stopped_being_voter(ctx, node, since, line):
     """Checks that this line's action changes the node's membership, and that a change was logged or committed at
     `since`."""
+    since = since or ctx.at
     return (ctx.facts.find("members", *since) or ctx.facts.find("committed", *since)) and any(
         node in fault.nodes and fault.begin <= since.high and fault.entry["do"].endswith("-node")
         for fault in faults_on_line(ctx, line))
 
 
-@checks_sentence("^Client 1 completed no commands between {t} and {t}")
-def client_waited(ctx, begin, end):
-    """Checks that no command succeeded between `begin` and `end`. If the trace has client calls, none may have got a
-    successful reply. Otherwise the commit index may have grown by at most one entry per elected leader."""
-    if ctx.facts.find("called"):
-        answers = ctx.facts.find("answered", begin.high + 1, end.low - 1)
-        return ctx.facts.find("called", *begin) and not any(one["outcome"] == "ok" for one in answers)
-    committed = max((one["index"] for one in ctx.facts.find("committed", 0, begin.high)), default=0)
-    later = max((one["index"] for one in ctx.facts.find("committed", 0, end.low - 1)), default=0)
-    elections = len(ctx.facts.find("became_leader", 0, end.low))
-    changes = sum(fault.entry["do"] in ("propose", "add-node", "remove-node", "replace-node")
-                  for fault in ctx.facts.faults.values())
-    if changes or "topics" in ctx.facts.scenario or ctx.facts.setting.raft["preset"].startswith("kraft"):
-        raise Unknown
-    return ctx.facts.find("proposed", *begin) and later - committed <= elections
-
-
-@checks_sentence("[Aa]t {t}:? {n} was paused")
+@checks_sentence("At {t} {n} was paused")
 def was_paused(ctx, at, node):
     return any(at.contains(fault.begin) and took_effect(ctx, fault, node, *at) for fault in ctx.facts.faults_between(*at, "pause"))
 
 
-@checks_sentence("[Aa]t {t}:? {n} was blocked by slow processing")
+@checks_sentence("At {t} {n} was blocked by slow processing")
 def was_blocked_by_slow_fault(ctx, at, node):
     """Checks that a "slow" fault was in effect on the node at `at`, and that it then sent nothing until the outage was
     noticed."""
@@ -299,14 +256,14 @@ def was_blocked_by_slow_fault(ctx, at, node):
             and not ctx.facts.find("sent", at.high + 1, ctx.noticed - 1, node=node))
 
 
-@checks_sentence("[Aa]t {t}:? {n} was cut off")
+@checks_sentence("At {t} {n} was cut off")
 def was_cut_off(ctx, at, node):
     """Checks that at the time `at` some link was cut, and the node could not reach a quorum."""
     return any(state.cut and len(state.reachable_from(node)) < ctx.facts.quorum
                for state, _ in ctx.facts.state_spans(*at))
 
 
-@checks_sentence("a disk write on {n} took {d}")
+@checks_sentence("[Aa] disk write on {n} took {d}")
 def write_duration_matches(ctx, node, took):
     """Checks that `took` exceeds a quarter of the shortest election timeout. It must also equal the time from one of
     the node's disk events before the outage was noticed to a write that completed after the outage began."""
@@ -316,14 +273,14 @@ def write_duration_matches(ctx, node, took):
                                                                for begin in begins)
 
 
-@checks_sentence("a disk write on {n} hung for at least {d}")
+@checks_sentence("[Aa] disk write on {n} hung for at least {d}")
 def write_hung_until_end(ctx, node, hung):
     """Checks that the node completed no disk write during the last `hung` of the run."""
     return not ctx.facts.find("durable", ctx.facts.end - hung.low + 1, node=node)
 
 
-@checks_sentence("[Aa]t {t}:? disk writes on {ns} hung")
-def writes_hung(ctx, _at, nodes):
+@checks_sentence("^Disk writes on {ns} hung")
+def writes_hung(ctx, nodes):
     return any(nodes <= state.hung for state in ctx.states_at_loss())
 
 
@@ -345,36 +302,30 @@ def lacks_replies_from_quorum(ctx, node):
                                                             *early_outage_period(ctx))) < ctx.facts.quorum
 
 
-@checks_sentence("[Aa]t {t}:? {n} stepped down")
+@checks_sentence("At {t} {n} stepped down")
 def stepped_down(ctx, at, node):
     return ctx.facts.find("stepped_down", *at, node=node)
 
 
-@checks_sentence(r"^The cluster lost its .* in a run of {d}\.$")
-def run_lasted(ctx, length):
-    """Checks only the length of the run, which includes the extra time."""
-    return length.contains(ctx.facts.end)
-
-
-@checks_sentence("[Aa]t {t}:? {n} lost its quorum")
+@checks_sentence("At {t} {n} lost its quorum")
 def lost_quorum(ctx, _at, node):
     """Checks that the node got too few replies, or could not reach a quorum of nodes whose disks did not hang."""
     return lacks_replies_from_quorum(ctx, node) or any(len(state.reachable_from(node) - state.hung) < ctx.facts.quorum
                                             for state in ctx.states_at_loss())
 
 
-@checks_sentence("[Aa]t {t}:? {n} stopped getting answers from a quorum")
+@checks_sentence("At {t} {n} stopped getting answers from a quorum")
 def stopped_getting_answers(ctx, _at, node):
     """Checks that fewer than a quorum answered the node early in the outage. Does not check the stated time."""
     return lacks_replies_from_quorum(ctx, node)
 
 
-@checks_sentence("[Aa]t {t}:? {n} stopped committing", "[Aa]t {t}:? {n} (?:began to wait for|stopped working)")
+@checks_sentence("At {t} {n} stopped committing", "At {t} {n} (?:began to wait for|stopped working)")
 def stopped_committing(ctx, at, node):
     return not ctx.facts.find("committed", at.high + 1, ctx.noticed - 1, node=node)
 
 
-@checks_sentence("[Aa]t {t}:? {n} stopped applying entries")
+@checks_sentence("At {t} {n} stopped applying entries")
 def stopped_applying(ctx, at, node):
     return not ctx.facts.find("applied", at.high + 1, ctx.noticed - 1, node=node)
 
@@ -403,7 +354,7 @@ def follower_stalled_leader(ctx, node, how):
                for fault in ctx.facts.faults_between(0, ctx.noticed, *actions[how]))
 
 
-@checks_sentence("[Aa]t {t}:? {n} was deposed")
+@checks_sentence("At {t} {n} was deposed")
 def was_deposed(ctx, _at, node):
     """Checks that the node is the lost leader, and that some node had a higher term when the outage was noticed."""
     return node == ctx.lost and any(ctx.facts.term(peer, ctx.noticed) > ctx.term for peer in ctx.facts.names)
@@ -415,8 +366,8 @@ def could_reach_quorum(ctx, node):
     return any(len(state.reachable_from(node) - state.hung) >= ctx.facts.quorum for state in ctx.states_at_loss())
 
 
-@checks_sentence("[Aa]t {t}:? {n} (?:got SIGTERM and )?(?:transferred|began to transfer) leadership to {n}",
-                 "[Aa]t {t}:? {n} (?:got SIGTERM and )?resigned, naming {n} as")
+@checks_sentence("At {t} {n} (?:got SIGTERM and )?(?:transferred|began to transfer) leadership to {n}",
+                 "At {t} {n} (?:got SIGTERM and )?resigned, naming {n} as")
 def transferred_leadership(ctx, at, node, heir):
     return ctx.facts.find("transferring", 0, at.high, node=node, to=heir, term=ctx.term)
 
@@ -424,18 +375,6 @@ def transferred_leadership(ctx, at, node, heir):
 @checks_sentence("until it aborted the transfer")
 def transfer_aborted(ctx):
     return ctx.facts.find("transfer_aborted", ctx.begin, ctx.end, node=ctx.lost)
-
-
-@checks_sentence("^{n} could not take over")
-def successor_failed(ctx, heir):
-    """Checks that `heir`, the target of a leadership transfer, did not become leader during the outage."""
-    return not ctx.facts.find("became_leader", ctx.begin, ctx.end, node=heir)
-
-
-@checks_sentence("^{i} commands? (?:was|were) dropped")
-def dropped_count_matches(ctx, count):
-    """Checks that exactly `count` proposals were dropped during the outage."""
-    return count == len(ctx.facts.find("proposal_dropped", ctx.begin, ctx.end))
 
 
 @checks_sentence("^n. had not heard from a quorum for (?:{d})?", "^n. had not received fetches from a majority for {d}")
@@ -449,113 +388,18 @@ def stepped_down_without_quorum(ctx, waited):
         len(answered) < ctx.facts.quorum or "by its own clock" in ctx.sentences[-1])
 
 
-@checks_sentence(r"(?:^At|once: at|outage began at) .* \(line {i}\)\.$")
-def cited_fault_fits(ctx, line):
-    """Checks that the cited action began by the time the outage was noticed, on a node that the sentence names."""
-    if ", during " in ctx.sentences[-1]:  # Such a fault may concern links alone.
-        return any(fault.begin <= ctx.noticed for fault in faults_on_line(ctx, line))
-    return any(fault.begin <= ctx.noticed and any(node in ctx.sentences[-1] for node in fault.nodes or [fault.entry["to"]])
-               for fault in faults_on_line(ctx, line))
-
-
-@checks_sentence("could not take over because of .*line {i}")
-def blamed_fault_took_effect(ctx, line):
-    return any(took_effect(ctx, fault, node, ctx.begin, ctx.end) for fault in faults_on_line(ctx, line) for node in ctx.facts.names)
-
-
-@checks_sentence("^n. saw the higher term {i}")
-def received_higher_term(ctx, term):
-    return term > ctx.term and ctx.facts.find("delivered", ctx.begin, ctx.noticed, node=ctx.lost, term=term)
-
-
-@checks_sentence("no longer accepted the leader of term {i}")
-def term_matches_lost_leader(ctx, term):
-    """Checks that `term` is the term of the leader that was lost."""
-    return term == ctx.term
-
-
-@checks_sentence("^{n} had asked {n} for a vote in term {i} at {t}")
-def had_requested_vote(ctx, node, voter, term, at):
-    return at.low <= ctx.noticed and ctx.facts.find("sent", at.low, node=node, to=voter, kind="vote", term=term)
-
-
-@checks_sentence("{n} had started term {i} at {t}", "^{n} started term {i} at {t}")
-def select_campaign_that_began_term(ctx, node, term, at):
-    """Checks that the node began this term at the stated time, by the time the outage was noticed. Makes that campaign,
-    or the pre-vote that led to it, the subject of the next sentences."""
-    found = ctx.select_campaign(node, at, term=term, prevote=False)
-    if found and found[0]["why"] == "prevote won":
-        ctx.campaign = ctx.facts.find("campaign", 0, at.high, node=node, prevote=True)[-1]
-    return found and at.low <= ctx.noticed
-
-
-@checks_sentence("^n. still acted as leader, but could not")
-def leader_lacked_quorum(ctx):
-    return any(len(state.reachable_from(ctx.lost)) < ctx.facts.quorum for state in ctx.states_at_loss())
-
-
-@checks_sentence("^{n} kept sending .*, so nobody replaced it")
-def stalled_leader_was_not_replaced(ctx, node):
-    """Checks that nobody was elected, and that the leader was heard within the outage's last election timeout."""
-    heard = ctx.facts.find("delivered", ctx.end - ctx.facts.setting.longest, ctx.end, **{"from": node})
-    return heard and not ctx.facts.find("became_leader", ctx.begin + 1, ctx.end)
-
-
 @checks_sentence(", while disk writes on {ns} hung")
 def disk_writes_hung(ctx, nodes):
     return any(nodes <= state.hung for state in ctx.states_at_loss())
 
 
-@checks_sentence("kept sending .*, so no follower campaigned", "still sends .*, so no follower campaigns")
+@checks_sentence("still sends .*, so no follower campaigns")
 def followers_still_heard_leader(ctx):
-    """Checks that nobody campaigned during the outage, and that some node received a leader's message in its second
-    half. For a single instant, checks just for such a message within the last election timeout."""
-    if ctx.begin == ctx.end:  # The sentence describes a single instant (--at).
-        return any(ctx.facts.received_messages(node, ctx.end - ctx.facts.setting.longest, ctx.end)
-                   for node in ctx.facts.names)
-    middle = (ctx.begin + ctx.end) // 2
-    return not ctx.facts.find("campaign", ctx.begin + 1, ctx.end - 1) and any(
-        ctx.facts.received_messages(node, middle, ctx.end - 1) for node in ctx.facts.names)
+    """Checks that some node received a leader's message within the last election timeout."""
+    return any(ctx.facts.received_messages(node, ctx.end - ctx.facts.setting.longest, ctx.end) for node in ctx.facts.names)
 
 
 # ---- which nodes were up and connected ----
-
-@checks_sentence("^From {t} to {t}, {n} applied no entries while it was the leader or had a client waiting")
-def applied_nothing(ctx, begin, end, node):
-    """Checks that the node applied no entry between `begin` and `end`, although it was the leader or had got a proposal
-    at `begin`."""
-    facts = ctx.facts
-    leaders = [one["node"] for one in facts.find("serving", 0, begin.high)]
-    needed = node in leaders[-1:] or facts.find("proposed", *begin, node=node)
-    return needed and not facts.find("applied", begin.high + 1, end.low - 1, node=node)
-
-
-@checks_sentence(r"^From {t} to {t}(?!, n\d applied no entries)")
-def select_period_within_outage(ctx, begin, end):
-    """Checks that the stated period lies within the outage, and makes it the subject of the next sentences."""
-    ctx.during = Range(begin.high, end.low)
-    return ctx.begin <= begin.high and end.low <= ctx.end
-
-
-@checks_sentence("^There was no quorum from {t} (?:on|to {t})")
-def had_no_quorum_throughout(ctx, begin, end):
-    end = max(end.low if end else ctx.facts.end, begin.high)
-    return ctx.facts.time_without_quorum(begin.high, end, hindsight=False) == end - begin.high
-
-
-@checks_sentence("^The quorum was lost more than once")
-def quorum_lost_repeatedly(ctx):
-    connected = [ctx.facts.has_connected_quorum(state) for state, _ in ctx.facts.state_spans(ctx.begin, ctx.end)]
-    return sum(before and not after for before, after in zip([True] + connected, connected)) > 1
-
-
-@checks_sentence("^From {t} on")
-def select_period_until_run_end(ctx, begin):
-    """Checks that the outage lasts from `begin` or earlier to the end of the run, and makes the time from `begin` on
-    the subject of the next sentences."""
-    ctx.during = Range(begin.high, ctx.facts.end)
-    return ctx.begin <= begin.high and ctx.end == ctx.facts.end
-
 
 @checks_sentence(r"^A quorum needs {i} of the voters \({ns}\)")
 def quorum_and_voters_match(ctx, needed, voters):
@@ -645,71 +489,6 @@ def recovery_advice_fits(ctx, nodes, other):
 
 # ---- timeouts ----
 
-@checks_sentence("^{n} reached its (?:election|fetch) timeout at {t}")
-def select_campaign_after_timeout(ctx, node, at):
-    """Checks that a timeout made the node campaign at the stated time, and makes that campaign the subject of the next
-    sentences."""
-    ctx.timeout = None
-    return ctx.select_campaign(node, at, why="timeout")
-
-
-@checks_sentence("^The scenario forced {n} to campaign at {t}")
-def select_forced_campaign(ctx, node, at):
-    """Checks that the scenario forced the node to campaign at the stated time, and makes that campaign the subject of
-    the next sentences."""
-    return ctx.select_campaign(node, at, why="forced")
-
-
-@checks_sentence("^{n} campaigned at {t} because the leader (?:had announced|was transferring)")
-def select_campaign_after_transfer(ctx, node, at):
-    """Checks that a leadership transfer made the node campaign at the stated time, and makes that campaign the subject
-    of the next sentences."""
-    return ctx.select_campaign(node, at, why="transfer")
-
-
-@checks_sentence(r"^That timeout was {d} \(randomized between {d} and {d}\)")
-def randomized_timeout_matches(ctx, timeout, low, high):
-    """Checks the stated election timeout and its range, and stores the timeout for checking when the campaign began."""
-    setting = ctx.facts.setting
-    ctx.timeout = Range(timeout.low - setting.tick, timeout.high + setting.tick)
-    return (low.low <= timeout.high and timeout.low <= high.high and high.contains(setting.longest)
-            and (not setting.tick or low.contains(setting.shortest)))
-
-
-def scenario_overrode_timeout(ctx, timeout):
-    """Returns whether a "set-timeout" action had set the node's timeout to this value, give or take a tick."""
-    return any(ctx.node in fault.nodes and timeout.low - ctx.facts.setting.tick <= int(fault.entry["to"].removesuffix("ms")) * MS
-               <= timeout.high + ctx.facts.setting.tick for fault in ctx.facts.faults_between(0, ctx.campaign["at_ns"], "set-timeout"))
-
-
-@checks_sentence("^That timeout was {d}[.]", "after a fetch timeout of {d}")
-def fetch_timeout_matches(ctx, timeout):
-    """Checks KRaft's stated fetch timeout, and stores it for checking when the campaign began."""
-    if "fetch timeout" not in ctx.paragraph:
-        raise Unknown
-    ctx.timeout = timeout
-    return timeout.contains(ctx.facts.setting.shortest) or scenario_overrode_timeout(ctx, timeout)
-
-
-@checks_sentence("after a timeout of {d}")
-def timeout_in_range(ctx, timeout):
-    """Checks that the timeout is within range. KRaft's election timeout can be as short as half its fetch timeout."""
-    setting = ctx.facts.setting
-    least = setting.shortest // (2 if setting.raft["preset"].startswith("kraft") else 1)
-    return (least <= timeout.high and timeout.low <= setting.longest) or scenario_overrode_timeout(ctx, timeout)
-
-
-def campaign_matches_timeout(ctx, since):
-    """Returns whether the campaign began at `since` plus the timeout that an earlier sentence stated. Also returns True
-    if no timeout was stated, or if the explanation gives a reason for another time, such as a wrong clock."""
-    ctx.timer_start = since
-    if not ctx.timeout or any(words in ctx.paragraph for words in
-                              ("had been blocked", "shortened that timeout", "clock was wrong", "fires periodically")):
-        return True
-    slack = ctx.timeout.high // 20 + MS
-    return ctx.timeout.low - slack <= ctx.campaign["at_ns"] - since.low <= ctx.timeout.high + slack
-
-
 def leader_messages_since(ctx, since):
     """Returns the leader messages that the node accepted between `since` and its campaign. Older terms are skipped,
     because a resumed node may raise its term and then ignore queued messages."""
@@ -717,47 +496,10 @@ def leader_messages_since(ctx, since):
             if one["term"] >= ctx.facts.term(ctx.node, one["at_ns"])]
 
 
-@checks_sentence("^(?:It|n. had) last heard from {n} at {t}")
+@checks_sentence("^It last heard from {n} at {t}")
 def last_heard_leader_at(ctx, leader, at):
-    """Checks that the campaigning node last heard from a leader, namely `leader`, at the time `at`, and that it
-    campaigned one timeout later."""
-    return (any(one["from"] == leader for one in ctx.facts.received_messages(ctx.node, *at))
-            and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at))
-
-
-@checks_sentence("^n. had fetched nothing from {n} since {t}")
-def fetched_nothing(ctx, _leader, at):
-    """Checks that the campaigning node accepted no leader message after `at`, and that it campaigned one timeout
-    later."""
-    return not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
-
-
-@checks_sentence("^n. had not heard from a leader since it started at {t}")
-def timer_began_at_start(ctx, at):
-    """Checks that the campaigning node started at the time `at`, heard no leader, and campaigned one timeout later."""
-    return ctx.facts.find("started", *at, node=ctx.node) and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
-
-
-@checks_sentence("^n. had voted for {n} at {t}")
-def timer_began_at_vote(ctx, candidate, at):
-    return (ctx.facts.find("voted", *at, node=ctx.node, **{"for": candidate})
-            and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at))
-
-
-@checks_sentence("^n. had entered a new term at {t}")
-def timer_began_at_new_term(ctx, at):
-    return ctx.facts.find("term", *at, node=ctx.node) and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
-
-
-@checks_sentence("^n. had stepped down as leader at {t}")
-def timer_began_at_step_down(ctx, at):
-    return any(ctx.facts.find(kind, *at, node=ctx.node, was="leader") for kind in STEP_DOWN_EVENTS) \
-        and campaign_matches_timeout(ctx, at)
-
-
-@checks_sentence("^n. had started its previous campaign at {t}")
-def timer_began_at_last_campaign(ctx, at):
-    return ctx.facts.find("campaign", *at, node=ctx.node) and campaign_matches_timeout(ctx, at)
+    """Checks that the node last heard from a leader, namely `leader`, at the time `at`."""
+    return any(one["from"] == leader for one in ctx.facts.received_messages(ctx.node, *at)) and not leader_messages_since(ctx, at)
 
 
 @checks_sentence("^{n} had been blocked from {t} to {t}")
@@ -775,51 +517,10 @@ def skipped_ticks_match(ctx, ticks):
     return setting.raft["preset"].startswith("etcd") and ticks == setting.shortest // setting.tick - 2
 
 
-@checks_sentence("^n.'s clock was wrong")
-def clock_changed_timer(ctx):
-    """Checks that a clock fault was in effect while the timer ran, and that it did not run for the stated timeout."""
-    ran = ctx.campaign["at_ns"] - ctx.timer_start.low
-    faults = ctx.facts.faults_between(ctx.timer_start.low, ctx.campaign["at_ns"], "clock-jump", "clock-drift")
-    return any(ctx.node in fault.nodes for fault in faults) and not (ctx.timeout and ctx.timeout.contains(ran))
-
-
 @checks_sentence("^It began its campaign at {t}, and so far has votes from")
 def campaign_began_then(ctx, at):
     """Checks that the paragraph's node began a campaign at the time `at`."""
     return ctx.facts.find("campaign", *at, node=ctx.label)
-
-
-@checks_sentence("^The campaign began {d} after the leader was lost")
-def campaign_delay_matches(ctx, after):
-    """Checks that the campaign began the duration `after` into the outage."""
-    return after.contains(ctx.campaign["at_ns"] - ctx.begin)
-
-
-@checks_sentence("^n. (?:won the pre-vote and )?started a new term")
-def campaign_deposed_leader(ctx):
-    """Checks that the campaign started a new term, and that this term deposed a leader that still had a quorum."""
-    begun = ctx.facts.find("campaign", ctx.campaign["at_ns"], ctx.noticed, node=ctx.node, prevote=False)
-    state = ctx.facts.state(ctx.noticed)
-    return (begun and begun[0]["term"] == ctx.campaign["term"] and begun[-1]["term"] > ctx.term
-            and len(state.reachable_from(ctx.lost)) >= ctx.facts.quorum)
-
-
-@checks_sentence("^That campaign was under way when")
-def campaign_was_under_way(ctx):
-    """Checks that the campaign began by the start of the outage, and that its node had not become a follower since."""
-    return ctx.campaign["at_ns"] <= ctx.begin and not ctx.facts.find(
-        "became_follower", ctx.campaign["at_ns"] + 1, ctx.begin - 1, node=ctx.node)
-
-
-@checks_sentence("^{n} started term .*, after campaigning since {t}")
-def select_campaign_begun_at(ctx, node, since):
-    """Checks that the node began a campaign at `since`, and makes that campaign the subject of the next sentences."""
-    return ctx.select_campaign(node, since)
-
-
-@checks_sentence(r"^No node campaigned\.")
-def none_campaigned(ctx):
-    return not ctx.facts.find("campaign", ctx.begin + 1, ctx.end - 1)
 
 
 # ---- campaigns ----
@@ -831,50 +532,17 @@ def campaign_messages(ctx, record, kind, **fields):
     return [one for one in found if 0 <= ctx.campaign["term"] - one["term"] <= ctx.campaign["prevote"] or one["reject"]]
 
 
-@checks_sentence("^At {t}(?:, [^,]*,)? {n} asked for {w}[ .]")
-def select_campaign_asking_for_votes(ctx, at, node, what):
-    """Checks that the node asked for votes or pre-votes at the stated time, and makes that campaign the subject of the
-    next sentences."""
-    return ctx.select_campaign(node, at, prevote=what == "pre-votes", term=int(ctx.label.split()[1]))
-
-
-@checks_sentence(r" and got only {i} of {i} \((?:{ns}|its own)\)")
-def got_too_few_votes(ctx, got, size, voters):
-    """Checks that the stated vote count `got` equals the number of named voters and is below the quorum of a cluster of
-    `size`, and that the campaign was not won. got_votes checks the named voters."""
-    return len(voters or {ctx.node}) == got < size // 2 + 1 == ctx.facts.quorum and not Ballots(ctx.facts, ctx.campaign).won
-
-
-@checks_sentence(r" and won with {i} of {i} \({ns}\)")
-def got_enough_votes(ctx, got, size, voters):
-    """Checks that the stated vote count `got` equals the number of named voters and reaches the quorum of a cluster of
-    `size`, and that the paragraph claims a win. Does not check the votes against the trace."""
-    return len(voters) == got >= ctx.facts.quorum == size // 2 + 1 and " became " in ctx.paragraph
-
-
 @checks_sentence(r"^Of the \d+ vote requests, ", r"^Another (?:\d+ )?requests? ")
 def vote_request_counts_add_up(ctx):
     count, answers = re.findall(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", ctx.paragraph)[0]
     return int(count) == sum(map(int, re.findall(r"\d+", answers))) + answers.count("Another request")
 
 
-@checks_sentence(r"(?:\d of \d+|votes?) \({ns}\)")
+@checks_sentence(r"\d of \d+ \({ns}\)")
 def got_votes(ctx, voters):
     voters -= {ctx.node}
     return voters <= {one["from"] for one in campaign_messages(ctx, "delivered", "vote_reply", node=ctx.node,
                                                                reject=False)}
-
-
-@checks_sentence("^{n} became leader at {t}")
-def becomes_leader(ctx, node, at):
-    return node == ctx.node and ctx.facts.find("became_leader", *at, node=ctx.node, term=ctx.campaign["term"])
-
-
-@checks_sentence("^n. became a candidate")
-def becomes_candidate(ctx):
-    """Checks that the campaigning node won its pre-vote, and went on to ask for real votes in that term."""
-    return ctx.facts.find("campaign", ctx.campaign["at_ns"], node=ctx.node, why="prevote won",
-                          term=ctx.campaign["term"])
 
 
 def vote_refusals(ctx, voter, *reasons):
@@ -977,168 +645,17 @@ def did_not_reply(ctx, voters):
                for voter in voters)
 
 
-@checks_sentence("up to term {i}", r"without success, .* in terms? (?:\d+ to )?{i}\.")
-def term_had_campaign(ctx, term):
-    """Checks that some node asked for real votes, not only pre-votes, in this term."""
-    return ctx.facts.find("campaign", term=term, prevote=False)
+# ---- messages ----
 
-
-@checks_sentence("{n} had campaigned {x} without success, (?:starting )?at {t}")
-def campaigned_before_outage(ctx, node, count, since):
-    """Checks that the node campaigned at least `count` times from `since` to the start of the outage. Makes the first
-    of these campaigns the subject of the next sentences."""
-    return ctx.select_campaign(node, since) and count <= len(ctx.facts.find("campaign", since.low, ctx.begin,
-                                                                            node=node))
-
-
-@checks_sentence("each time in a higher term")
-def campaigns_raised_term(ctx):
-    """Checks that the current campaign asked for real votes, which raises the term, and not for pre-votes."""
-    return not ctx.campaign["prevote"]
-
-
-@checks_sentence("^{n} (?:campaigned|asked for pre-votes) {x} without success, (?:at|from) {t}")
-def campaigned_without_success(ctx, node, count, since):
-    """Checks that the node campaigned at `since`, and at least `count` times from then on. Does not check that it
-    lost."""
-    return ctx.facts.find("campaign", *since, node=node) and count <= len(ctx.facts.find("campaign", since.low, node=node))
-
-
-@checks_sentence("^{n} campaigned {x} without success and never got more than {i} of {i} votes")
-def never_got_majority(ctx, node, count, most, size):
-    """Checks that the stated best vote count `most` is no majority of `size`, and that the node campaigned at least
-    `count` times. Does not check the votes against the trace."""
-    return most <= size // 2 and count <= len(ctx.facts.find("campaign", node=node))
-
-
-# ---- the end, and where the time went ----
-
-@checks_sentence("^{n} was elected in term {i} at {t}")
-def was_elected(ctx, node, term, at):
-    return ctx.facts.find("became_leader", *at, node=node, term=term)
-
-
-def election_and_first_commit_times(ctx):
-    """Returns when the leader that ended the outage was elected, and when it first committed an entry of its own
-    term."""
-    won = [one for one in ctx.facts.find("became_leader", 0, ctx.end)
-           if ctx.facts.find("serving", ctx.end, ctx.end, node=one["node"], term=one["term"])][-1]
-    return won["at_ns"], next(one["at_ns"] for one in ctx.facts.find("committed", won["at_ns"], node=won["node"])
-                              if one["index"] >= won["index"])
-
-
-@checks_sentence("committed its first entry at {t}")
-def first_commit_time_matches(ctx, at):
-    return at.contains(election_and_first_commit_times(ctx)[1])
-
-
-@checks_sentence("^The new leader needed {d} to commit", r"\+ {d} until the first commit")
-def commit_duration_matches(ctx, took):
-    """Checks that `took` is the time until the new leader's first commit. It counts from the election or from the start
-    of the outage, whichever is later."""
-    elected, committed = election_and_first_commit_times(ctx)
-    return took.contains(committed - max(elected, ctx.begin))
-
-
-@checks_sentence("{n} resumed as leader")
-def earlier_leader_resumed(ctx, node):
-    """Checks that the node ended the outage by working again in a term in which it had worked before. That need not be
-    the leader that was lost last: without check-quorum, an older one can outlast its successor."""
-    return any(ctx.facts.find("serving", 0, ctx.begin, node=node, term=one["term"])
-               for one in ctx.facts.find("serving", ctx.end, ctx.end, node=node))
-
-
-@checks_sentence("^{n} (?:took over|became leader again|resumed as leader) {d} later")
-def took_over(ctx, node, later):
-    """Checks that the outage lasted the duration `later`, and ended when the node began to serve as leader."""
-    return later.contains(ctx.end - ctx.begin) and ctx.facts.find("serving", ctx.end, ctx.end, node=node)
-
-
-@checks_sentence("^{n} became leader {d} after the start and stayed leader (?:to the end|until the run was cut off)")
-def stayed_leader(ctx, node, _after):
-    """Checks that the node served as leader at some time, and that nobody was elected after the outage."""
-    return {one["node"] for one in ctx.facts.find("became_leader", ctx.end + 1)} <= set() and \
-        ctx.facts.find("serving", node=node)
-
-
-@checks_sentence("never had a working (?:leader|controller) again", "^The run ended at", "^The cluster never had a working leader")
-def no_leader_since(ctx):
-    """Checks that no leader began to serve after the outage was noticed, or else that the run ends without one."""
-    return not [one for one in ctx.facts.find("serving", ctx.noticed + 1) if one["node"]] or \
-        not ctx.facts.records["serving"][-1]["node"]
-
-
-@checks_sentence(r"^Total {d} = {w}\.$")
-def phase_durations_add_up(ctx, whole, parts):
-    terms = [parse_duration(" ".join(part.split()[:2])) for part in parts.split(" + ")]
-    return whole.contains(ctx.end - ctx.begin) and \
-        sum(term.low for term in terms) <= whole.high and whole.low <= sum(term.high for term in terms)
-
-
-@checks_sentence(r"{d} for voting \(including {d}")
-def part_within_whole(_ctx, whole, part):
-    """Checks that the stated duration `part` is no longer than `whole`, allowing for rounding."""
-    return part.low <= whole.high
-
-
-@checks_sentence("^Failure detection took {d}", "^The election ended {d} after", "had no quorum for {d}", "leader needed {d}")
-def fits_within_outage(ctx, part):
-    return part.low <= ctx.end - ctx.begin
-
-
-@checks_sentence(r"^The cluster had no quorum for {d}", r"= {d} without a quorum")
-def no_quorum_time_matches(ctx, part):
-    """Checks that the stated time without a quorum lies between two bounds. The lower bound counts a node with a slow
-    disk write as blocked from when the trace reports it as paused. The upper bound counts it from when the write
-    began."""
-    elected = election_and_first_commit_times(ctx)[0]
-    return (ctx.facts.time_without_quorum(ctx.begin, elected, hindsight=False) <= part.high
-            and part.low <= ctx.facts.time_without_quorum(ctx.begin, elected, hindsight=True))
-
-
-@checks_sentence("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
-def detection_fits_timeout(ctx, took):
-    """Checks that `took`, the time to detect the loss of the leader, is at most the longest election timeout plus a
-    tick, and that a timeout started a campaign in the outage."""
-    return took.low <= ctx.facts.setting.longest + ctx.facts.setting.tick and ctx.facts.find(
-        "campaign", ctx.begin + took.low, ctx.end, why="timeout")
-
-
-@checks_sentence("^Failure detection took .* because {n}'s .* timeout did not start until {t}")
-def campaigned_within_one_timeout(ctx, node, at):
-    """Checks that the node campaigned at most one longest election timeout, plus 5 %, after the time `at`."""
-    return ctx.facts.find("campaign", at.low, at.high + ctx.facts.setting.longest * 21 // 20, node=node)
-
-
-@checks_sentence(r"^Total [\d.]+ m?s = {d} until the first campaign \+")
-def time_to_first_campaign_matches(ctx, took):
-    """Checks that the outage's first campaign began the duration `took` into it. A duration of zero is accepted
-    unchecked."""
-    begun = [one["at_ns"] - ctx.begin for one in ctx.facts.find("campaign", ctx.begin + 1, ctx.end)]
-    return took.low <= 0 or (begun and took.contains(begun[0]))
-
-
-@checks_sentence("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} (?:kept arriving|arrived again .*) until {t}",
-                 "^{n} kept sending (?:heartbeats|fetch replies) until {t}")
+@checks_sentence("^{n} kept sending (?:heartbeats|fetch replies) until {t}")
 def message_arrived_from_node(ctx, node, at):
     return ctx.facts.find("delivered", *at, **{"from": node})
-
-
-@checks_sentence("^One election failed", "^{i} elections failed")
-def at_least_count_terms_failed(ctx, count=1):
-    """Checks that at least `count` terms after the lost leader's had a campaign but never a leader."""
-    begun = {one["term"] for one in ctx.facts.find("campaign", 0, ctx.end, prevote=False) if one["term"] > ctx.term}
-    return count <= len(begun - {one["term"] for one in ctx.facts.records["became_leader"]})
 
 
 @checks_sentence("^The .* that {n} sent to {n} at {t} was held up", "^Messages from {n} to {n} had been held up since {t}")
 def delayed_message_was_sent(ctx, sender, receiver, at):
     """Checks that the sender sent a message to the receiver at the stated time, and stores the matching messages for
-    the next sentence. In a paragraph about a campaign, the wording "The ... was held up" also requires that the message
-    was not sent before that campaign began. The wording "Messages ... had been held up since" allows an earlier
-    time."""
-    if ctx.label.startswith(("term ", "pre ")) and ctx.sentences[-1].startswith("The") and at.high < ctx.campaign["at_ns"]:
-        return False
+    the next sentence."""
     ctx.waited = ctx.facts.find("sent", *at, node=sender, to=receiver)
     return ctx.waited
 

@@ -1,8 +1,6 @@
 """Splits the default text of `raftsim explain` into paragraphs, which have the same form as those of its JSON."""
 import re
 
-TABLE_ROW = re.compile(r" +\d+\.\d{3} s ")
-
 
 def paragraph(label, lines):
     return {"what": label, "text": " ".join(" ".join(lines).split())}
@@ -32,12 +30,9 @@ def head_paragraphs(lines):
 
 
 def block_paragraphs(lines):
-    """Yields the paragraphs of one block of lines: a table's rows, a section's labelled lines, or plain prose."""
-    if lines[0].startswith("CAMPAIGNS"):
-        for row in group_lines(lines[1:], lambda line: TABLE_ROW.match(line) or "The table omits" in line):
-            yield paragraph("table", row)
-    elif lines[0].startswith(" "):
-        yield paragraph("gist", lines)
+    """Yields the paragraphs of one block of lines: a section's labelled lines, or plain prose."""
+    if lines[0].startswith(" "):
+        yield paragraph("findings", lines)
     else:
         for first, *rest in group_lines(lines[1:], lambda line: line[:3].strip()):
             label, text = re.split(r"\s{2,}", first.strip(), maxsplit=1) if "  " in first.strip() else ("", first)

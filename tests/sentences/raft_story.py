@@ -1,10 +1,10 @@
-"""Applies the checkers of claims.py and summary_claims.py to what `explain` says about Raft's leaders."""
+"""Applies the checkers of claims.py and timeline_claims.py to what `explain` says about Raft's leaders."""
 import json
 import re
 from contextlib import suppress
 
-import summary_claims  # noqa: F401 (importing it registers its checkers)
-from claims import CHECKERS, Context
+import timeline_claims  # noqa: F401 (importing it registers its checkers)
+from claims import CHECKERS, Context, Range, parse_instant
 from default_text import paragraphs_about_the_run
 from draw import MS
 from facts import Unknown
@@ -15,11 +15,20 @@ def outage_starts(result):
     return {round(one["at_ms"] * MS) for one in result["episodes"]}
 
 
-def period_named_in(summary, periods):
-    """Returns the outage that the summary describes, or else the startup."""
-    longest = re.search(r"(?:once:|outage began) at (\d+\.\d+) s", summary)
-    about = [one for one in periods[1:] if longest and 0 <= one["at_ms"] + 1e-6 - float(longest[1]) * 1000 < 1]
-    return about[-1] if about else periods[0]
+def check_rows(facts, paragraphs):
+    """Yields the results of check_sentences(). A timeline's row is checked against the last outage that began by then."""
+    for paragraph in paragraphs:
+        at = parse_instant(paragraph["what"]) if re.fullmatch(r"[\d.]+ s", paragraph["what"]) else None
+        begun = [one for one in facts.outages if not at or one.begin <= at.high]
+        outage = next((one for one in begun[1:] if at and at.contains(one.begin)), begun[-1])
+        ctx = Context(facts, {"at_ms": outage.begin / MS, "end_ms": outage.end / MS})
+        if at:
+            ctx.at, ctx.during = at, Range(at.high, at.high)
+            # The checkers of how a leader was lost take the time from the sentence.
+            text = re.sub(r"The (?:leader|controller) (?=n\d (?![^.]*\(line))", f"At {paragraph['what']} ", paragraph["text"])
+            paragraph = {**paragraph, "text": text}
+        if paragraph["what"] != "..":
+            yield from check_sentences(ctx, [paragraph])
 
 
 def check_sentences(ctx, paragraphs, checkers=CHECKERS):
@@ -49,7 +58,4 @@ def in_raft_terms(explained):
 
 def check_story(facts, text):
     """Yields the results of check_sentences() for the default text, without its cause and its advice."""
-    paragraphs = in_raft_terms(paragraphs_about_the_run(text))
-    periods = [{"at_ms": one.begin / MS, "end_ms": one.end / MS} for one in facts.outages]
-    summary = " ".join(one["text"] for one in paragraphs if one["what"] == "gist")
-    yield from check_sentences(Context(facts, period_named_in(summary, periods)), paragraphs)
+    yield from check_rows(facts, in_raft_terms(paragraphs_about_the_run(text)))

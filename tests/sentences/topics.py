@@ -32,33 +32,28 @@ def sentences(paragraph):
 
 
 def judge_text(trace, text):
-    """Yields (sentence, result of `judge`) for the verdict, the title, the summary and the timeline."""
+    """Yields (sentence, result of `judge`) for the verdict, the findings and the timeline."""
     head, *paragraphs = text.strip().split("\n\n")
-    title = Context(trace)
     for clause in head_paragraphs(head.splitlines()):
         if clause["what"] != "note":
-            yield clause["text"], judge(title, clause["text"])
-    summary = Context(trace)
+            yield clause["text"], judge(Context(trace), clause["text"])
     for paragraph in paragraphs:
-        if paragraph.startswith("CAMPAIGNS"):
-            yield from ((row["text"], None) for row in block_paragraphs(paragraph.splitlines()))
-            continue
-        if paragraph.startswith("FAILED CAMPAIGNS"):
-            yield from ((one, None) for row in block_paragraphs(paragraph.splitlines()) for one in sentences(row["text"]))
+        if paragraph.startswith("TIMELINE\n"):
+            yield from ((one, None) for row in block_paragraphs(paragraph.splitlines()) if row["what"] != ".."
+                        for one in sentences(row["text"]))
             continue
         heading = re.match(r"TIMELINE OF (\S+)\n", paragraph)
         if not heading:
             for sentence in sentences(paragraph + ("" if paragraph.endswith(".") else ".")):
-                yield sentence, judge(summary, sentence)
+                yield sentence, judge(Context(trace), sentence)
             continue
-        yield f"The title, the summary and the timeline are about {heading[1]}", {title.told, summary.told} <= {None, heading[1]}
         rows = re.findall(r"^  (\d+\.\d+ s|\.\.) +(.*(?:\n   .*)*)", paragraph, re.M)
         times = [instant(label) for label, _ in rows if label != ".."]
         yield "The timeline has rows, in order", bool(times) and times == sorted(times)
         for label, row in rows:
             for sentence in sentences(row):
                 at = None if label == ".." else instant(label)
-                yield f"{label}: {sentence}", judge(Context(trace, heading[1], at, lost=summary.lost), sentence)
+                yield f"{label}: {sentence}", judge(Context(trace, heading[1], at), sentence)
 
 
 def with_raft_names(text):
@@ -74,7 +69,8 @@ def judge_controller_elections(scenario, lines, result, text, judged):
     facts = Facts(renamed, Setting(scenario["cluster"]["raft"], 2000 * MS, 2000 * MS),
                   with_raft_names("\n".join(kept)).splitlines(), outage_starts(result))
     story = with_raft_names(re.sub(r", elector \S+,", ",", text))
-    known = {sentence.removesuffix("."): all(claims.values()) for sentence, claims in check_story(facts, story) if claims}
+    known = {re.sub(r"^At \S+ s ", "The controller ", sentence).removesuffix("."): all(claims.values())
+             for sentence, claims in check_story(facts, story) if claims}
     for sentence, holds in judged:
         yield sentence, known.get(in_raft_terms(with_raft_names(sentence)).removesuffix(".")) if holds is None else holds
 

@@ -20,9 +20,6 @@ class Context:
     trace: Trace
     name: str = ""  # the partition that the timeline is about
     at: Any = None  # the Range of the timeline's current row
-    told: Any = None  # the partition that the summary is about
-    period: Any = None  # the Range of the slow request or period that the summary has dated
-    lost: Any = None  # the partition whose lost records the summary has counted, and their number
 
     @property
     def partition(self):
@@ -120,7 +117,7 @@ def started(ctx, node):
     return ctx.now("started", node=node, how="again")
 
 
-@checks("<n> exited", "<n> could not register in time, and exited")
+@checks("<n> exited", r"<n> could not register in time \(initial.broker.registration.timeout.ms\), and exited")
 def exited(ctx, node):
     return [one for one in ctx.now("crashed", node=node) if "scenario" not in one["why"]]
 
@@ -326,7 +323,7 @@ def records_missing(ctx, node, records):
     beyond = [one for one in ctx.trace.find("appended", 0, ctx.at.high, partition=ctx.partition)
               if one["node"] != node and one["offset"] >= led["end"] and one["term"] < led["term"]]
     acked = [one for one in ctx.trace.find("acked", 0, ctx.at.high, partition=ctx.partition) if one["node"] != node]
-    in_all = ctx.lost[1] if ctx.lost and ctx.lost[0] == ctx.name else ctx.trace.result["metrics"]["data.lost"]
+    in_all = ctx.trace.result["metrics"]["data.lost"]
     return records <= min(len(beyond), len(acked), in_all)
 
 
@@ -337,7 +334,7 @@ def log_truncated(ctx, node):
 
 def late_acks(ctx, node, until, deposed):
     """Returns the broker's acknowledgements since the metadata deposed it, or else since the ISR became too small."""
-    partition, since = ctx.trace.number(ctx.name or ctx.told), None
+    partition, since = ctx.trace.number(ctx.name), None
     led = ctx.trace.find("partition_led", 0, until.low, node=node, partition=partition)[-1]
     for state in ctx.trace.find("partition_changed", 0, until.high, partition=partition):
         if deposed and state["term"] > led["term"] and state["leader"] != node:
@@ -364,6 +361,50 @@ def deposed_leader_acknowledged(ctx, node, writes, until):
 def fetch_was_slow(ctx, wait, broker, timeout):
     return (ctx.now("sent", kind="consume", to=broker) and (not timeout or timeout.has(REQUEST_TIMEOUT))
             and not ctx.trace.find("delivered", ctx.at.high, ctx.at.low + wait.low - 1, "consume_reply", sender=broker))
+
+
+@checks(r"For <d>, <p> (?=had|was)<w>")
+def partition_outage(ctx, wait, name, how):
+    """Checks the row like the verdict's sentence on that outage."""
+    if how == "was unavailable for writes":
+        return has_period(ctx, ctx.trace.outages("writes", name), wait)
+    if how == "had a leader that reached no follower":
+        return had_lone_leader(ctx, name, wait)
+    return {"": had_no_leader, ", apart from a deposed one": had_only_deposed_leader,
+            ", apart from one that was cut off": had_only_cut_off_leader}[how.removeprefix("had no working leader")](ctx, name, wait)
+
+
+@checks("For <d>, the leader of <p> was being replaced")
+def leader_was_replaced(ctx, wait, name):
+    return has_period(ctx, ctx.trace.outages("partition", name), wait)
+
+
+@checks("For <d>, most requests were slow")
+def backlog_is_dated(ctx, wait):
+    return wait.high >= SECOND and any(harm["name"] == "backlog" for harm in ctx.trace.result["harms"])
+
+
+@checks("(?:<p> had acknowledged no writes|Client 1 had waited|Group billing had waited) for <d>, since <t>")
+def wait_is_dated(ctx, name, wait, since):
+    return (wait.low <= ctx.at.high - since.low and ctx.at.low - since.high <= wait.high
+            and not (name and ctx.trace.find("acked", since.high + 1, ctx.at.low - 1, partition=ctx.partition)))
+
+
+@checks("Requests of client 1 failed from here until <t>")
+def failures_are_dated(ctx, until):
+    return ctx.trace.find("produce_given_up", ctx.at.low, until.high)
+
+
+@checks("In all, <w> <i> up to <t>(?:, for <d>)?")
+def repeats_add_up(ctx, what, times, last, total):
+    """Checks the count of expired sessions and stalled writes, and that other waits fit into the run."""
+    if what.endswith("session expired"):
+        return times <= len(ctx.trace.find("broker_fenced", ctx.at.low, broker=what[:2]))
+    if what == "writes stalled":
+        waits = [until - since for since, until in ctx.trace.producer_waits(ctx.partition)
+                 if ctx.at.low <= until <= last.high and until - since >= SECOND]
+        return len(waits) == times and total.has(sum(waits))
+    return ctx.at.low <= last.low and (not total or times * SECOND <= total.high and total.low <= ctx.trace.end - ctx.at.low)
 
 
 @checks("For <d>, <w>")
@@ -466,8 +507,6 @@ STALLS = {"a TCP packet was lost": "packet lost", "a connection attempt got no a
 @checks(r"The <w> that <n> sent to <n> at <t> was held up for <d>(?:, partly)? because <w>(?: <i>)?"
         r"(?: \(<n> was down when it was sent\))?")
 def message_was_held_up(ctx, kind, sender, receiver, sent, wait, reason, losses, down):
-    if not ctx.name:  # The summary says this of the controllers' messages.
-        return NotImplemented
     return (not down or ctx.trace.is_down(down, sent.high)) and any(
         sent.has(one["at_ns"] - one["waited_ns"]) and wait.has(one["waited_ns"]) and losses in (None, one["losses"])
         for one in ctx.now("stalled", kind=kind.replace(" ", "_"), node=sender, to=receiver, why=STALLS[reason]))
@@ -488,17 +527,6 @@ def acknowledged(ctx, wait, given_up=0):
         for since, until in ctx.trace.producer_waits(ctx.partition))
 
 
-@checks("Producers gave up on <i> records?")
-def gave_up(ctx, records):
-    """The metric stops counting when the run goes on only to judge an objective."""
-    return records == ctx.trace.result["metrics"]["produce.unknown"] <= len(ctx.trace.find("produce_given_up"))
-
-
-@checks("Healthy partitions had <i> spurious elections?")
-def spurious_elections(ctx, elections):
-    return elections == ctx.trace.result["metrics"]["partition.spurious"]
-
-
 @checks("Group billing waited <d> for its coordinator, the leader of <p>")
 def waited_for_coordinator(ctx, wait, name):
     found = ctx.trace.find("coordinator", why="found")[0]
@@ -513,57 +541,16 @@ def consumed(ctx, wait):
     return ctx.now("consumed") and received_nothing(ctx, ctx.name, wait)
 
 
-# ---- verdict, title and summary ----
+# ---- the verdict, and the rows with its figure ----
 
 def has_period(ctx, periods, wait):
-    """Looks for a period of that length, which has the bounds in ctx.at if the sentence gave any."""
-    since, until = ctx.at or (None, None)
-    return any(wait.has(end - begin) and (not since or since.has(begin)) and (not until or until.has(end))
-               for *_, begin, end in periods)
-
-
-@checks("From <t> to (?:<t>|the end of the run), (?=\\w+/|group)<w>")
-def dated_outage(ctx, since, until, outage):
-    dated = Context(ctx.trace, at=(since, until or Range(ctx.trace.end, ctx.trace.end)))
-    result = judge_part(dated, outage)
-    ctx.told = dated.told
-    return result
-
-
-@checks("(?:Earlier|Later), from <t>, <w>")
-def other_outage(ctx, since, outage):
-    return judge_part(Context(ctx.trace, at=(since, None)), outage)
-
-
-@checks("At <t>, <p> got a new leader after <d>")
-def dated_failover(ctx, at, name, wait):
-    ctx.told = name
-    return new_leader(Context(ctx.trace, at=(None, at)), name, wait)
-
-
-@checks(r"At <t>, (?=\S+/\d+ (?:had|was|acknowledged) )<w>")
-def momentary_outage(ctx, at, outage):
-    return dated_outage(ctx, at, at, outage)
-
-
-@checks("<p> got a new leader after <d>")
-def new_leader(ctx, name, wait):
-    ctx.told = name
-    return has_period(ctx, [one for one in ctx.trace.outages("partition", name)
-                            if ctx.trace.find("partition_led", one[2] - 1, one[2] + 1, partition=ctx.trace.number(name))
-                            or ctx.trace.find("action_end", one[2] - 1, one[2] + 1)], wait)
-
-
-@checks("The old leader kept working until then", "It had no working leader for <d> of that time")
-def old_leader_kept_working(ctx, gap=None):
-    _, since, until = max(ctx.trace.outages("partition", ctx.told), key=lambda one: one[2] - one[1])
-    blocked = sum(max(0, min(until, end) - max(since, begin)) for _, begin, end in ctx.trace.outages("writes", ctx.told))
-    return gap.low <= blocked and gap.low < until - since if gap else blocked < until - since
+    """Looks for a period of that length, which begins at the row's time if there is one."""
+    return any(wait.has(end - begin) and (not ctx.at or ctx.at.has(begin)) for *_, begin, end in periods)
 
 
 def has_leaderless_period(ctx, name, wait, counts):
     """The outage may begin after the failover. No new record whose append `counts` may be committed during it."""
-    ctx.told, partition = name, ctx.trace.number(name)
+    partition = ctx.trace.number(name)
 
     def was_served(since, until):
         new = {one["produced"] for one in ctx.trace.find("produced", since, until, partition=partition)}
@@ -594,11 +581,6 @@ def had_lone_leader(ctx, name, wait):
         reached_no_follower(ctx, name, (since + until) // 2) for _, since, until in ctx.trace.outages("partition", name))
 
 
-@checks("From <t>, it had a leader that reached no follower")
-def had_lone_successor(ctx, since):
-    return reached_no_follower(ctx, ctx.told, since.high + SETTLE)
-
-
 @checks("<p> had no working leader for (?:the last )?<d>, apart from a deposed one")
 def had_only_deposed_leader(ctx, name, wait):
     def is_in_latest_epoch(append):
@@ -621,7 +603,6 @@ def had_only_cut_off_leader(ctx, name, wait):
 @checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>, "
         "apart from some that a leader that was cut off acknowledged")
 def was_unavailable_but_for_cut_off_leader(ctx, name, wait):
-    ctx.told = name
     return has_period(ctx, ctx.trace.outages("writes", name), wait) and has_late_ack(ctx, name)
 
 
@@ -633,7 +614,7 @@ def has_late_ack(ctx, name):
 @checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>, "
         "apart from some that a leader with stale metadata acknowledged")
 def was_unavailable_but_for_stale_leader(ctx, name, wait):
-    ctx.told, partition = name, ctx.trace.number(name)
+    partition = ctx.trace.number(name)
 
     def is_late(ack):
         state = ctx.trace.find("partition_changed", 0, ack["at_ns"], partition=partition)[-1]
@@ -645,22 +626,19 @@ def was_unavailable_but_for_stale_leader(ctx, name, wait):
 
 @checks("<p> acknowledged no writes for (?:the last )?<d>")
 def acknowledged_nothing(ctx, name, wait):
-    ctx.told = name
     return has_period(ctx, ctx.trace.producer_waits(ctx.trace.number(name)), wait)
 
 
-@checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>(?:, except that <w> until <t>)?")
-def was_unavailable(ctx, name, wait, exception, last):
-    """A write that already waited may still complete, but none after the exception may succeed as quickly as usual."""
-    ctx.told, partition = name, ctx.trace.number(name)
+@checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>")
+def was_unavailable(ctx, name, wait):
+    """A write that already waited may still complete, but none may succeed as quickly as usual."""
+    partition = ctx.trace.number(name)
 
     def served_promptly(since, until):
         produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", since, until, partition=partition)}
         return any(one["at_ns"] - produced.get(one["produced"], 0) < SETTLE
-                   for one in ctx.trace.find("acked", last.high if last else since, until - SETTLE, partition=partition))
+                   for one in ctx.trace.find("acked", since, until - SETTLE, partition=partition))
 
-    if exception and not judge(ctx, f"{exception} until {last.low / SECOND:.3f} s"):
-        return False
     return has_period(ctx, [one for one in ctx.trace.outages("writes", name) if not served_promptly(*one[1:])], wait)
 
 
@@ -672,7 +650,6 @@ def client_was_not_served(ctx, total, outages):
 
 @checks("<p> (?:kept writes waiting|was unavailable for writes) for <d> across <i> (?:waits|outages) between [0-9.]+ s and [0-9.]+ s")
 def acknowledged_nothing_repeatedly(ctx, name, total, outages):
-    ctx.told = name
     waits = [one for one in ctx.trace.producer_waits(ctx.trace.number(name)) if one[1] - one[0] >= SECOND]
     return any(total.has(sum(one[-1] - one[-2] for one in periods[i:i + outages]))
                for periods in (waits, ctx.trace.outages("writes", name)) for i in range(len(periods)))
@@ -680,7 +657,6 @@ def acknowledged_nothing_repeatedly(ctx, name, total, outages):
 
 @checks("group billing received nothing from <p> for (?:the last )?<d>")
 def received_nothing(ctx, name, wait):
-    ctx.told = name
     mine = {one["produced"] for one in ctx.trace.find("produced", partition=ctx.trace.number(name))}
     periods = [one for one in ctx.trace.outages("client", f"group billing on {name}")
                if not any(record["produced"] in mine for record in ctx.trace.find("consumed", one[1] + MS, one[2] - MS))]
@@ -717,7 +693,7 @@ def could_not_commit(ctx, total, outages):
 @checks(r"group billing lagged behind <p> for <d> \(records arrived up to <d> late\)")
 def group_lagged(ctx, name, total, delay):
     """Checks that records took at least that long from the producer to the group, over at least that period."""
-    ctx.told, partition = name, ctx.trace.number(name)
+    partition = ctx.trace.number(name)
     produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", partition=partition)}
     late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("consumed")
             if one["at_ns"] - produced.get(one["produced"], one["at_ns"]) >= SECOND]
@@ -726,7 +702,6 @@ def group_lagged(ctx, name, total, delay):
 
 @checks(r"(?:Also, )?there was a backlog of requests (?:to <p>|from client 1|from the client) for <d> \(the slowest request took <d>\)")
 def had_backlog(ctx, name, total, slowest):
-    ctx.told = ctx.told or name
     partition = {"partition": ctx.trace.number(name)} if name else {}
     produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", **partition)}
     late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("acked", **partition)
@@ -764,7 +739,6 @@ def began_then(ctx: Context, fault: str, at: Range) -> bool:
 @checks("the cluster did not survive the fault: <p> had too few replicas to accept writes for <d>" + NO_RECOVERY,
         "<p> was stalled for <d>" + NO_RECOVERY)
 def not_survived(ctx, name, wait):
-    ctx.told = name
     return any(until - since >= wait.low for _, since, until in ctx.trace.outages("writes", name) + ctx.trace.outages("client", name))
 
 
@@ -792,78 +766,16 @@ def safe_and_live(ctx):
     return ctx.trace.find("serving")[-1]["node"] and not ctx.trace.scenario.get("expect")
 
 
-def has_count_and_range(longest, others, least, most):
-    lengths = [one for one in longest if one]
-    return len(lengths) == (others or 1) and least.has(min(lengths)) and (most or least).has(max(lengths))
-
-
-def other_partitions(ctx):
-    return [name for i in range(ctx.trace.topic["partitions"]) if (name := f"{ctx.trace.topic['name']}/{i}") != ctx.told]
-
-
-def longest_wait(ctx, name):
-    """A brief wait for the partition's first acknowledgement belongs to the startup."""
-    first, *later = (until - since for since, until in ctx.trace.producer_waits(ctx.trace.number(name)))
-    return max([first if first >= SECOND else 0, *later])
-
-
-@checks("Writes to <i> other partitions? stalled for <d>(?: to <d>)?")
-def other_stalls(ctx, *figures):
-    return has_count_and_range([wait for name in other_partitions(ctx) if (wait := longest_wait(ctx, name)) >= SECOND], *figures)
-
-
-@checks("The longest wait was <d>, for (?:a producer|group billing)(?: on <p>)?")
-def longest_wait_is_metric(ctx, wait, name):
-    return wait.has(ctx.trace.result["metrics"]["client.wait_ms"] * MS)
-
-
-@checks("The longest wait was <d>, for a record that was produced for <p> at <t>")
-def longest_wait_of_record(ctx, wait, name, at):
-    return longest_wait_is_metric(ctx, wait, name) and ctx.trace.find("produced", *at, partition=ctx.trace.number(name))
-
-
 @checks("A record that was produced for <p> at <t> (?=was ack|reached)<w> <d> later")
 def record_was_slow(ctx, name, at, fate, took):
-    ctx.told, ctx.period = name, Range(at.low, at.high + took.high)
     ends = ctx.trace.find("acked" if fate == "was acknowledged" else "consumed", at.low + took.low, at.high + took.high)
     return ends and ctx.trace.find("produced", *at, partition=ctx.trace.number(name))
 
 
 @checks("A record that was produced for <p> at <t> was still unacknowledged when the run ended, <d> later")
 def record_was_pending(ctx, name, at, age):
-    ctx.told, ctx.period = name, Range(at.low, ctx.trace.end)
     return any(age.has(ctx.trace.end - one["at_ns"]) and not ctx.trace.find("acked", produced=one["produced"])
                for one in ctx.trace.find("produced", *at, partition=ctx.trace.number(name)))
-
-
-@checks("The problem lasted from <t> to (?:<t>|the end of the run)",
-        "Requests of client 1 failed between <t> and (?:<t>|the end of the run)")
-def problem_is_dated(ctx, since, until):
-    ctx.period = Range(since.low, until.high if until else ctx.trace.end)
-    return ctx.trace.result["harms"] and ctx.period.low <= ctx.period.high <= ctx.trace.end + MS
-
-
-@checks("Records queued up: for <d> of that time, <w>")
-def records_queued(ctx, total, place):
-    """The place is checked only where a timeline dates it."""
-    return (ctx.period.high - ctx.period.low) / 2 - SETTLE <= total.high and total.low <= ctx.period.high - ctx.period.low
-
-
-@checks("Client 1 got no acknowledgement between <t> and (?:<t>|the end of the run)")
-def producer_was_unserved(ctx, since, until):
-    return not ctx.trace.find("acked", since.high + 1, until.low - 1 if until else ctx.trace.end)
-
-
-@checks("Group billing waited for its coordinator between <t> and (?:<t>|the end of the run)")
-def coordinator_was_awaited(ctx, since, until):
-    return could_not_commit(ctx, Range((until.low if until else ctx.trace.end) - since.high,
-                                       (until.high if until else ctx.trace.end) - since.low), 1)
-
-
-@checks("The (?:cluster lost its controller|controller stopped working) <i>, for (?:a total of )?(?:at least )?<d>(?: in a run of <d>)?")
-def controller_losses(ctx, times, total, run):
-    outages = ctx.trace.controller_outages()
-    return (not run or run.has(ctx.trace.end)) and len(outages) == times and total.has(sum(until - since for _, since, _, until in outages))
 
 
 @checks("there was no working controller for <d> of <d>")
@@ -878,71 +790,9 @@ def longest_time_without_controller(ctx, length):
     return length.has(max([startup, *(one[3] - one[1] for one in ctx.trace.controller_outages())]))
 
 
-@checks("In addition, the election at startup took <d>")
-def startup_took(ctx, wait):
-    return wait.has(ctx.trace.find("serving")[0]["at_ns"])
-
-
-@checks(r"(?:The longest outage began|The controller was lost once:) at <t>:? <n> (?:crashed|lost power)(?: \(line <i>\))?")
-def controller_crashed(ctx, at, node, line):
-    old, since, _, _ = max(ctx.trace.controller_outages(), key=lambda one: one[3] - one[1])
-    return old == node and at.has(since) and ctx.trace.find("crashed", *at, node=node) and (
-        not line or ctx.trace.find("action_begin", *at, item=line - 2, node=node))
-
-
-@checks("<n> took over <d> later")
-def controller_took_over(ctx, node, wait):
-    return any(new == node and wait.has(until - since) for _, since, new, until in ctx.trace.controller_outages())
-
-
-@checks("From <t> to <t>, only <n> could respond")
-def had_no_quorum(ctx, since, until, node):
-    ctx.at = Range(since.high + SETTLE, until.low - 1)
-    return not any(ctx.now("sent", kind=kind, node=other) for kind in ("vote", "vote_reply", "prevote", "prevote_reply")
-                   for other in ctx.trace.scenario["cluster"]["controllers"] if other != node)
-
-
-@checks(r"A quorum needs <i> of the voters \(<ns>\)")
-def quorum_size(ctx, size, voters):
-    return voters == set(ctx.trace.scenario["cluster"]["controllers"]) and size == len(voters) // 2 + 1
-
-
-@checks("<ns> (?:was|were) down")
-def voters_were_down(ctx, nodes):
-    if not ctx.at:  # The story of the controllers' election has this sentence too.
-        return NotImplemented
-    return all(ctx.trace.is_down(node, ctx.at.low) for node in nodes)
-
-
-@checks(r"<ns> (?:was|were) paused \(line <i>\)")
-def voters_were_paused(ctx, nodes, line):
-    def is_paused(node):
-        began = ctx.trace.find("action_begin", 0, ctx.at.low, item=line - 2, node=node)
-        return began and not ctx.trace.find("resumed", began[-1]["at_ns"], ctx.at.high, node=node)
-
-    return ctx.at and ctx.trace.scenario["timeline"][line - 2]["do"] == "pause" and all(map(is_paused, nodes))
-
-
-@checks("<n> became the controller <d> after the start and was never replaced")
-def only_controller(ctx, node, wait):
-    serving = ctx.trace.find("serving")
-    return len(serving) == 1 and serving[0]["node"] == node and wait.has(serving[0]["at_ns"])
-
-
-@checks("no leader was lost")
-def no_leader_lost(ctx):
-    return not ctx.trace.controller_outages() and not ctx.trace.outages("partition")
-
-
 @checks("<i> acknowledged records? (?:was|were) lost")
 def records_lost(ctx, records):
     return records == ctx.trace.result["metrics"]["data.lost"] <= len(ctx.trace.find("acked"))
-
-
-@checks("<i> of them (?:was|were) in <p>")
-def records_lost_in(ctx, records, name):
-    ctx.told, ctx.lost = name, (name, records)
-    return records < ctx.trace.result["metrics"]["data.lost"] and len(ctx.trace.find("partition_led", partition=ctx.trace.number(name))) > 1
 
 
 @checks("<n> lost records from its page cache when it lost power at <t>")
