@@ -43,6 +43,7 @@ struct watched_vote {
     bool refused, granted, held; /* held: the voter was blocked when it was asked */
     bool writing, written;       /* the voter began to store the vote; the vote is durable */
     uint64_t sent_ns, arrived_ns, answered_ns, heard_ns;
+    uint64_t lost_ns; /* if `lost` */
     /* `a` and `b` give the details of a refusal, depending on its reason:
      * - already voted: the node voted for;
      * - newer log: the voter's last term and index;
@@ -83,7 +84,6 @@ struct campaign_start {
         blocked_to_ns;
     enum stop stop;
     uint64_t log_term, log_last;
-    uint64_t committed_ns; /* when it first committed in the term that it won; 0: never */
 };
 
 /* A period without a quorum, in which the same voters were running and connected. When those voters
@@ -244,6 +244,8 @@ struct watch {
     size_t block_count, block_room;
     struct record *lock_failures; /* each begins a sleep: see world/lock.h */
     size_t lock_failure_count, lock_failure_room;
+    struct record *processes; /* each start or exit of a node */
+    size_t process_count, process_room;
     struct flights flights;
     struct standstill standstill;
 };
