@@ -31,6 +31,8 @@ static void track_actions_and_voter_count(void *state, const struct cluster_stat
         const struct item *entry = &cluster->scenario->items[record->index];
         uint32_t leader = cluster_leader(cluster);
         bool fired = record->kind == RECORD_ACTION_BEGIN;
+        if (entry->skip)
+            return;
         if (!fired && record->at_ns <= cluster->scenario->duration_ns)
             seen->skipped_entries |= entry_bit(record->index);
         if (!entry->at_given || is_setup_entry(entry))

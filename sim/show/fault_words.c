@@ -154,7 +154,8 @@ static const char *times_text(const struct scenario *scenario, const struct item
     const char *start = item->when.given ? trigger_text(scenario, item)
                                          : IF(item->at_given, "%s %s", item->turns ? "from" : "at",
                                               distribution_brief(&item->at));
-    return JOIN(" ", start, IF(item->for_given, "for %s", distribution_brief(&item->length)),
+    return JOIN(" ", IF(item->skip, "(skipped)"), start,
+                IF(item->for_given, "for %s", distribution_brief(&item->length)),
                 IF(item->chaos || (item->turns &&
                                    (!item->waits_for_health || distribution_high(&item->every))),
                    "every %s", distribution_brief(&item->every)),

@@ -5,6 +5,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/explain/explain.h"
+#include "sim/explain/trials/leave_out.h"
 
 enum { SEEDS = 20 };
 
@@ -51,14 +52,13 @@ static const struct flag flags[] = {
     {0},
 };
 
-static int explain_scenario(const char *program, const struct scenario *scenario,
-                            const void *context)
+static void explain_run(const char *program, const struct scenario *scenario,
+                        const struct explain_flags *given, const struct settings *settings)
 {
-    const struct explain_flags *given = context;
     struct run *run = run_new();
     struct report report = {.run = run,
                             .program = program,
-                            .settings = &given->settings.settings,
+                            .settings = settings,
                             .flags = "",
                             .colour = colour_wanted(given->colour),
                             .columns = (uint32_t)terminal_columns()};
@@ -67,6 +67,28 @@ static int explain_scenario(const char *program, const struct scenario *scenario
     (given->json ? explain_json : explain_page)(&report, watch, &given->options, stdout);
     watch_free(watch);
     run_free(run);
+}
+
+/* A later fault that finds no target would end the run in the middle of the incident. So it is made
+ * optional, as if by --set, and every printed command repeats that. */
+static int explain_scenario(const char *program, const struct scenario *scenario,
+                            const void *context)
+{
+    const struct explain_flags *given = context;
+    const struct settings *settings = &given->settings.settings;
+    const struct trial_variant tolerant = {
+        .sets = sets_to_pass_missing_targets(scenario, seed_of(&given->seed, scenario))};
+    struct trial_variant all = {0};
+    struct scenario changed = {0};
+    for (uint32_t i = 0; i < settings->count; i++)
+        strs_add(&all.sets, settings->items[i]);
+    variant_append_changes(&all, &tolerant);
+    const struct settings more = {(uint32_t)all.sets.count, all.sets.items};
+    if (tolerant.sets.count && apply_variant(&tolerant, scenario, &changed))
+        explain_run(program, &changed, given, &more);
+    else
+        explain_run(program, scenario, given, settings);
+    scenario_close(&changed);
     return STATUS_HELD;
 }
 

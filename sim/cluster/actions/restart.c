@@ -2,11 +2,19 @@
 #include "sim/cluster/faults.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/repair.h"
+#include "sim/cluster/world/skip.h"
+
+/* A restart that would only have ended a skipped fault must not become a fault itself. */
+static bool is_needless(const struct world *world, const struct deed *deed, uint32_t id)
+{
+    const struct restart_params *restart = deed->params;
+    return !restart->set && net_listens(world, id) && node_was_spared(world, id);
+}
 
 static bool finds_a_process(const struct world *world, const struct deed *deed)
 {
     for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));)
-        if (net_listens(world, id))
+        if (net_listens(world, id) && !is_needless(world, deed, id))
             return true;
     return false;
 }
@@ -37,6 +45,10 @@ static void begin(struct world *world, struct deed *deed)
 {
     const struct restart_params *restart = deed->params;
     for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));) {
+        if (is_needless(world, deed, id)) {
+            took_effect(deed);
+            continue;
+        }
         if (net_listens(world, id) && !action_does(deed->action, EFFECT(KILLS)))
             continue;
         node_take_down(world, id);

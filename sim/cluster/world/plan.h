@@ -10,7 +10,7 @@ void plan_open(struct world *world);
 /* Schedules the items that have a time. Before anything else at time 0: so a fault that begins at
  * some instant precedes whatever else happens then. */
 void plan_begin(struct world *world);
-/* EVENT_BEGIN, EVENT_END, EVENT_DEED, EVENT_LAST_LOOK. */
+/* EVENT_BEGIN, EVENT_END, EVENT_SKIPPED_END, EVENT_DEED, EVENT_LAST_LOOK. */
 void plan_event(struct world *world, const struct event *event);
 /* EVENT_HEALTH. */
 void plan_check_health(struct world *world);

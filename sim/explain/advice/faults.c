@@ -6,6 +6,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/fix.h"
+#include "sim/explain/trials/leave_out.h"
 #include "sim/scenario/system_tools.h"
 
 /* etcd's documentation asks for syncs within 10 ms. */
@@ -124,10 +125,9 @@ static struct fix *add_removal(struct fixes *fixes, enum part part, bool only_la
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = fix_add(fixes, &kinds[part]);
     bool accidents = true;
-    /* Iterate backwards, so that removing a timeline entry does not shift the remaining indexes. */
-    for (uint32_t i = scenario->item_count; i-- > 0;) {
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *entry = &scenario->items[i];
-        if (infrastructure_affected_by(fixes, entry) != part ||
+        if (entry->skip || infrastructure_affected_by(fixes, entry) != part ||
             (only_lasting && !lasts_to_the_end(fixes, entry)))
             continue;
         const struct deed *fault = first_firing_of(fixes, entry);
@@ -141,7 +141,7 @@ static struct fix *add_removal(struct fixes *fixes, enum part part, bool only_la
         if (part == ADDRESSES) /* the server still restarts */
             fix_set(fix, "%s.do=restart", path);
         else
-            fix_set(fix, entry->action->ends_by ? "%s.for=0s" : "%s=null", path);
+            variant_leave_out(&fix->variant, scenario, entry);
     }
     fix->only_mitigates = accidents && fix->variant.sets.count;
     return fix;
@@ -168,11 +168,17 @@ void propose_preventing_fault(struct fixes *fixes, const struct item *entry, con
     static const struct fix_kind kind = {EFFORT_FORGO, REMOVES_FAULTS | MOVES_LEADER, .does = ""};
     enum part part = infrastructure_affected_by(fixes, entry);
     struct fix *fix = fix_add(fixes, &kind);
-    fix_set(fix, entry->action->ends_by && part != NO_PART ? "%s.for=0s" : "%s=null",
-            timeline_entry_path(fixes->scenario, entry));
+    variant_leave_out(&fix->variant, fixes->scenario, entry);
     fix->does = part == NO_PART ? str("Prevent %s", cause)
                                 : str("%.*s: that prevents %s", (int)strcspn(kinds[part].does, ":"),
                                       kinds[part].does, cause);
+}
+
+const char *fault_remedy(const struct fixes *fixes, const struct item *entry)
+{
+    enum part part = infrastructure_affected_by(fixes, entry);
+    return part == NO_PART ? NULL
+                           : str("%.*s", (int)strcspn(kinds[part].does, ":"), kinds[part].does);
 }
 
 /* ---- permanent conditions ---- */

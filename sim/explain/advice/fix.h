@@ -291,6 +291,9 @@ void propose_client_fixes(struct fixes *fixes);
 void propose_membership_fixes(struct fixes *fixes);
 void propose_procedure_fixes(struct fixes *fixes);
 void propose_fault_removals(struct fixes *fixes);
+/* Returns what prevents the entry's fault, such as "Use faster, healthy disks", or NULL. Only
+ * fixes->scenario and fixes->run are read. */
+const char *fault_remedy(const struct fixes *fixes, const struct item *entry);
 /* Proposes to remove one timeline entry, whose fault is named `cause`. */
 void propose_preventing_fault(struct fixes *fixes, const struct item *entry, const char *cause);
 

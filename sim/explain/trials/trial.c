@@ -6,6 +6,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/base/rng.h"
+#include "sim/explain/trials/leave_out.h"
 #include "sim/scenario/key_roles.h"
 #include "sim/study/batch/batch.h"
 
@@ -170,19 +171,6 @@ static void delay_faults_and_clients(struct scenario *scenario, uint64_t key, ui
         scenario->duration_ns += 2 * most_ns;
 }
 
-/* Returns true if the entry only started nodes in the explained run. Without their fault, a restart
- * would kill them instead. */
-static bool was_only_a_repair(const struct trials *trials, const struct item *entry)
-{
-    const struct cluster_state *cluster = trials->explained;
-    if (!cluster || !entry->action->as_repair || entry->chaos || entry->turns)
-        return false;
-    for (uint32_t i = 0; i < cluster->deed_count; i++)
-        if (strcmp(cluster->scenario->items[cluster->deeds[i].item].id, entry->id) == 0)
-            return cluster->deeds[i].action == entry->action->as_repair;
-    return false;
-}
-
 static bool is_left_out(const struct trials *trials, const struct trial_variant *variant,
                         const struct item *entry)
 {
@@ -195,25 +183,13 @@ static bool is_left_out(const struct trials *trials, const struct trial_variant 
     return !is_setup_entry(entry);
 }
 
-/* Disables the entries that the variant leaves out, by moving them past the end of the run. Also
- * marks all entries as optional, so that an entry that finds no target does not end the run. */
+/* Skips the entries that the variant leaves out. */
 static void disable_timeline_entries(struct scenario *scenario, const struct trials *trials,
                                      const struct trial_variant *variant)
 {
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        struct item *entry = &scenario->items[i];
-        /* Make the entry optional, unless the run's problem is an operator action that never
-         * finished, such as a membership change. An optional action never counts as unfinished, so
-         * that problem would vanish. */
-        entry->optional |= trials->goal.harm != HARM_step_unfinished;
-        if (was_only_a_repair(trials, entry))
-            entry->action = entry->action->as_repair;
-        if (!is_left_out(trials, variant, entry))
-            continue;
-        distribution_close(&entry->after);
-        entry->after = (struct distribution){.a = NS_MAX / 2};
-        entry->from_ns = entry->chaos ? NS_MAX / 2 : entry->from_ns;
-    }
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (is_left_out(trials, variant, &scenario->items[i]))
+            scenario->items[i].skip = scenario->items[i].optional = true;
 }
 
 /* Adapts the scenario for rerun `number`, and returns the rerun's seed. If trials->moved_ns is set,
@@ -269,19 +245,17 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
     if (apply_variant(variant, trials->scenario, &scenario)) {
         uint64_t seed = prepare_trial(trials, number, &scenario);
         struct observed seen;
-        uint64_t required = 0;
-        for (uint32_t i = 0; i < scenario.item_count; i++)
-            if (!scenario.items[i].optional && !scenario.items[i].chaos)
-                required |= entry_bit(i);
         disable_timeline_entries(&scenario, trials, variant);
         bool waits_longer = longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario);
-        run_execute(run, &scenario, seed,
-                    &(struct run_options){.event_limit = trials->event_limit,
-                                          .yardstick = waits_longer ? trials->scenario : NULL,
-                                          .subscribe = observed_open,
-                                          .context = &seen});
+        uint64_t targetless = run_past_missing_targets(
+            run, &scenario, seed,
+            &(struct run_options){.event_limit = trials->event_limit,
+                                  .yardstick = waits_longer ? trials->scenario : NULL,
+                                  .subscribe = observed_open,
+                                  .context = &seen});
         score = score_trial(trials, run, &seen);
-        score.lacks_target = score.decided && seen.skipped_entries & required;
+        score.targetless = targetless;
+        score.lacks_target = targetless != 0;
     }
     scenario_close(&scenario);
     return score;
@@ -350,13 +324,8 @@ static void reserve_scores(struct trial_variant *variant, uint32_t count)
 void trials_adopt_run(const struct trials *trials, struct trial_variant *baseline,
                       const struct run *run, const struct observed *seen)
 {
-    /* A trial's entries are optional. It may then end at another time, and have other harms. */
-    bool differs = run->end == RUN_MISSED_TARGET || run_extra_time_ns(run) ||
-                   run->account.harms & (HARM_BIT(step_unfinished) | HARM_BIT(fault_not_fired));
-    for (uint32_t i = 0; i < run->scenario->item_count; i++)
-        differs |= was_only_a_repair(trials, &run->scenario->items[i]);
     reserve_scores(baseline, 1);
-    if (!differs)
+    if (run->end != RUN_MISSED_TARGET)
         baseline->scores[baseline->tried++] = score_trial(trials, run, seen);
 }
 

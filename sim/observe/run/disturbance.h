@@ -13,7 +13,7 @@ static inline bool action_disturbs(const struct action *action)
 static inline bool scenario_is_disturbed(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (action_disturbs(scenario->items[i].action))
+        if (!scenario->items[i].skip && action_disturbs(scenario->items[i].action))
             return true;
     return false;
 }

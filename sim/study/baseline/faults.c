@@ -237,7 +237,7 @@ static bool have_same_times(struct versions both, const struct item *a, const st
 /* The id counts, because it seeds the item's random choices. "planned" only affects advice. */
 static bool is_same_item(struct versions both, const struct item *a, const struct item *b)
 {
-    return SAME(action) && SAME(key) && SAME(optional) && SAME(waits_for_leader) &&
+    return SAME(action) && SAME(key) && SAME(optional) && SAME(skip) && SAME(waits_for_leader) &&
            SAME(waits_for_health) && SAME(healthy_for_ns) && SAME(until_repaired) &&
            SAME(max_down) && have_same_times(both, a, b) && have_same_params(both, a, b);
 }

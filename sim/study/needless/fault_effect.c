@@ -11,6 +11,8 @@ bool fault_has_effect(const struct item *fault, uint64_t effects)
     const struct action *action = fault->action;
     const struct link_effect link =
         action->link_effect ? action->link_effect(fault->params) : (struct link_effect){0};
+    if (fault->skip)
+        return false;
     if (action_does(action, EFFECT(PARTITIONS)) || (link.loss == UINT64_MAX && !link.choosy))
         return (effects & EFFECT(CUTS_LINKS)) != 0;
     return action_does(action, effects);

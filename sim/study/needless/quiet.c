@@ -61,6 +61,8 @@ static bool is_recurring_slowdown(const struct item *fault)
 
 bool is_everyday_fault(const struct scenario *scenario, const struct item *fault)
 {
+    if (fault->skip)
+        return false;
     if (!fault->chaos)
         return is_permanent_degradation(scenario, fault);
     if (fault_has_effect(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
@@ -140,7 +142,8 @@ static void remove_all_but_everyday_faults(const struct scenario *scenario, bool
         cJSON *list = fault->chaos ? chaos : timeline;
         int at = fault->chaos ? i - first_chaos : i;
         cJSON *tree = cJSON_GetArrayItem(list, at);
-        if (keeps_everyday ? !is_everyday_fault(scenario, fault) : !is_recurring_slowdown(fault)) {
+        if (fault->skip || (keeps_everyday ? !is_everyday_fault(scenario, fault)
+                                           : !is_recurring_slowdown(fault))) {
             cJSON_DeleteItemFromArray(list, at);
             continue;
         }
@@ -165,7 +168,7 @@ static bool disk_is_slow(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *fault = &scenario->items[i];
-        if (action_does(fault->action, EFFECTS_DELAYING_WRITES) &&
+        if (!fault->skip && action_does(fault->action, EFFECTS_DELAYING_WRITES) &&
             (fault->chaos || is_permanent_degradation(scenario, fault)))
             return true;
     }

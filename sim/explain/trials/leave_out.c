@@ -1,0 +1,84 @@
+#include "sim/explain/trials/leave_out.h"
+
+void variant_leave_out(struct trial_variant *variant, const struct scenario *scenario,
+                       const struct item *entry)
+{
+    uint32_t index = (uint32_t)(entry - scenario->items);
+    if (entry->chaos)
+        variant_add_override(variant, "chaos[%u].skip=true", index - timeline_count(scenario));
+    else
+        variant_add_override(variant, "timeline[%u].skip=true", index);
+}
+
+/* Makes the entry that stopped the run optional, and with it all that share its entry_bit. Returns
+ * that bit. */
+static uint64_t excuse_missed_entry(const struct run *run, struct scenario *scenario)
+{
+    uint64_t bit = entry_bit(run->cluster->missed_item - 1);
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        scenario->items[i].optional |= !scenario->items[i].chaos && entry_bit(i) == bit;
+    return bit;
+}
+
+uint64_t run_past_missing_targets(struct run *run, struct scenario *scenario, uint64_t seed,
+                                  const struct run_options *options)
+{
+    uint64_t targetless = 0;
+    run_execute(run, scenario, seed, options);
+    while (run->end == RUN_MISSED_TARGET) {
+        uint64_t bit = excuse_missed_entry(run, scenario);
+        must(!(targetless & bit));
+        targetless |= bit;
+        run_execute(run, scenario, seed, options);
+    }
+    return targetless;
+}
+
+static void add_optional_entries(struct strs *sets, const struct scenario *scenario,
+                                 uint64_t entries)
+{
+    for (uint32_t i = 0, count = timeline_count(scenario); i < count; i++)
+        if (entries & entry_bit(i))
+            strs_add(sets, str("timeline[%u].optional=true", i));
+}
+
+struct strs variant_command_sets(const struct trial_variant *variant,
+                                 const struct scenario *scenario)
+{
+    struct trial_variant whole = {0};
+    struct scenario changed = {0};
+    variant_append_changes(&whole, variant);
+    /* The variant may add entries, so the indexes are those of the changed scenario. */
+    if (variant->tried && variant->scores->targetless && apply_variant(variant, scenario, &changed))
+        add_optional_entries(&whole.sets, &changed, variant->scores->targetless);
+    scenario_close(&changed);
+    return whole.sets;
+}
+
+static bool has_had_fault(const struct cluster_state *cluster)
+{
+    for (uint32_t i = 0; i < cluster->deed_count; i++)
+        if (!is_setup_entry(&cluster->scenario->items[cluster->deeds[i].item]))
+            return true;
+    return false;
+}
+
+struct strs sets_to_pass_missing_targets(const struct scenario *scenario, uint64_t seed)
+{
+    struct strs sets = {0};
+    if (!timeline_count(scenario) || scenario->item_count < 2)
+        return sets;
+    struct run *run = run_new();
+    struct scenario copy = {0};
+    const struct run_options options = {0};
+    run_execute(run, scenario, seed, &options);
+    if (run->end == RUN_MISSED_TARGET && has_had_fault(run->cluster) &&
+        apply_variant(&(struct trial_variant){0}, scenario, &copy)) {
+        uint64_t first = excuse_missed_entry(run, &copy);
+        add_optional_entries(&sets, &copy,
+                             first | run_past_missing_targets(run, &copy, seed, &options));
+    }
+    run_free(run);
+    scenario_close(&copy);
+    return sets;
+}

@@ -1,0 +1,24 @@
+/* Leaves faults out of a scenario, and lets a run go on past faults that find no target. Both are
+ * plain --set values, so that `raftsim run` repeats any rerun exactly. */
+#ifndef SIM_EXPLAIN_TRIALS_LEAVE_OUT_H
+#define SIM_EXPLAIN_TRIALS_LEAVE_OUT_H
+
+#include "sim/explain/trials/trial.h"
+
+/* Adds a change such as "timeline[2].skip=true". No other entry changes its index, its time or its
+ * random choices. */
+void variant_leave_out(struct trial_variant *variant, const struct scenario *scenario,
+                       const struct item *entry);
+/* Runs the scenario. Whenever an entry finds no target, makes that entry optional and starts again.
+ * Returns the entry_bit of each such entry. */
+uint64_t run_past_missing_targets(struct run *run, struct scenario *scenario, uint64_t seed,
+                                  const struct run_options *options);
+/* Returns the --set values that repeat trial 0 of the variant: its own, and "optional" for each
+ * entry that found no target. */
+struct strs variant_command_sets(const struct trial_variant *variant,
+                                 const struct scenario *scenario);
+/* Returns the --set values that let this seed's run go on past entries that find no target. Returns
+ * none if no fault precedes the first such entry, because the scenario then tests nothing. */
+struct strs sets_to_pass_missing_targets(const struct scenario *scenario, uint64_t seed);
+
+#endif

@@ -1,0 +1,10 @@
+# Tests that a backlog and a split vote are measured by what happened in them.
+. tests/cli/lib/claims.sh
+
+"$program" run tests/cli/incidents/backlog.json >"$folder/out"
+holds "a backlog's slowest request is not one of an earlier outage" says "2.43 s"
+"$program" run tests/cli/incidents/not-split.json --format json >"$folder/out"
+holds "a majority whose votes come too late is no split vote" \
+    json_has '.metrics | .split_votes == 0 and .["terms.failed.unreachable"] >= 9'
+"$program" run scenarios/split-vote.json --format json >"$folder/out"
+holds "candidates that share the votes are a split vote" json_has '.metrics.split_votes > 0'
