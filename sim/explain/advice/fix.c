@@ -16,10 +16,10 @@
 /* Fixes with the same effort are listed in the order of these functions. */
 typedef void fix_proposer(struct fixes *fixes);
 static fix_proposer *const makers[] = {
-    propose_raft_option_fixes, propose_timer_fixes,    propose_procedure_fixes,
-    propose_membership_fixes,  propose_topic_fixes,    propose_client_fixes,
-    propose_fault_removals,    propose_snapshot_fixes, extend_fixes_to_all_nodes,
-    propose_undoing_settings,
+    propose_raft_option_fixes,  propose_timer_fixes,      propose_procedure_fixes,
+    propose_membership_fixes,   propose_topic_fixes,      propose_client_fixes,
+    propose_client_retry_fixes, propose_fault_removals,   propose_snapshot_fixes,
+    extend_fixes_to_all_nodes,  propose_undoing_settings,
 };
 
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
@@ -255,6 +255,11 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     for (size_t i = 0;
          before->elector == &elector_kraft && !*fix->own && i < fix->variant.sets.count; i++)
         fix->own = kafka_timer_text(after, fix->variant.sets.items[i]);
+    if (fix->undone && strstr(fix->own, " = ")) { /* use the system's name, not the scenario's */
+        const char *name = str("%.*s", (int)(strstr(fix->own, " = ") - fix->own), fix->own);
+        fix->does = str("Go back to the default of %s", name);
+        fix->condition = str("the value of %s", name);
+    }
     if (fix->assumes_plan) { /* the operator's procedure is then no certain cause either */
         fix->summary = fix_instruction(fix);
         fix->does = str("If the downtime was planned, %c%s", tolower((unsigned char)*fix->does),
@@ -294,6 +299,13 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
     return true;
 }
 
+/* Halving a timeout may be the same as going back to its default. Two procedures differ even if
+ * they use the same command. */
+static bool give_same_real_settings(const struct fix *a, const struct fix *b)
+{
+    return a->is_setting && b->is_setting && *a->own && strcmp(a->own, b->own) == 0;
+}
+
 /* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
  * the scenario, and it differs from the `kept` fixes. If so, also fills in the fix's flags
  * and real settings. */
@@ -313,8 +325,8 @@ static bool check_and_fill_in_fix(const struct fixes *fixes, const struct fixes 
         ok = changed.clients[i].listens || !fixes->scenario->clients[i].listens;
     if (ok)
         fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
-    for (size_t i = 0; ok && *fix->own && i < kept->count; i++)
-        ok = !(fix->undone || kept->items[i].undone) || strcmp(kept->items[i].own, fix->own) != 0;
+    for (size_t i = 0; ok && i < kept->count; i++)
+        ok = !give_same_real_settings(&kept->items[i], fix);
     scenario_close(&changed);
     return ok;
 }

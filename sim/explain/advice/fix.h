@@ -203,7 +203,7 @@ static inline bool wait_doubles(uint64_t before_ns, uint64_t after_ns)
 struct settings_object {
     const char *path;
     const cJSON *json;
-    enum settings_owner { OF_CLUSTER, OF_NODE, OF_ELECTOR, OF_CLIENT } owner;
+    enum settings_owner { OF_CLUSTER, OF_NODE, OF_ELECTOR } owner;
 };
 
 /* The candidate fixes for one scenario. */
@@ -288,6 +288,7 @@ void propose_timer_fixes(struct fixes *fixes);
 void propose_snapshot_fixes(struct fixes *fixes);
 void propose_topic_fixes(struct fixes *fixes);
 void propose_client_fixes(struct fixes *fixes);
+void propose_client_retry_fixes(struct fixes *fixes);
 void propose_membership_fixes(struct fixes *fixes);
 void propose_procedure_fixes(struct fixes *fixes);
 void propose_fault_removals(struct fixes *fixes);

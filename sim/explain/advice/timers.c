@@ -190,6 +190,49 @@ static void propose_timely_heartbeats(struct fixes *fixes)
     override_changed_timers(&fix_add(fixes, &timely)->variant, fixes->options, &wanted);
 }
 
+/* Divides the tick, and multiplies the timeouts' tick counts to keep their length. */
+static void divide_tick(struct raft_options *options, uint64_t by)
+{
+    options->tick_ns /= by;
+    options->election_base *= by;
+    options->election_min *= by;
+    options->election_max = by * (options->election_max + 1) - 1;
+    options->candidate_min *= by;
+    options->candidate_max *= by;
+    options->quorum_timeout *= by;
+}
+
+static bool had_split_vote(const struct run *run)
+{
+    const struct term_begun *terms;
+    for (uint32_t i = measures_terms(run->measures, &terms); i-- > 0;)
+        if (terms[i].failure == FAILURE_SPLIT)
+            return true;
+    return false;
+}
+
+/* A timeout is a whole number of ticks, so nodes that tick in step often choose the same one. The
+ * heartbeat interval stays if the system allows that; etcd sends a heartbeat on every tick. */
+static void propose_finer_tick(struct fixes *fixes)
+{
+    enum { PARTS = 5 };
+    static const struct fix_kind finer = {
+        EFFORT_NUMBER, TIMERS,
+        "Use a finer tick for the same election timeout: nodes then rarely time out together and "
+        "split the vote",
+        "a coarse tick",
+        "five times as many ticks, and as many heartbeats if every tick sends one"};
+    if (fixes->options->tick_ns < PARTS * NS_PER_MS || !had_split_vote(fixes->run))
+        return;
+    struct raft_options wanted = *fixes->options;
+    divide_tick(&wanted, PARTS);
+    wanted.heartbeat *= PARTS;
+    override_changed_timers(&fix_add(fixes, &finer)->variant, fixes->options, &wanted);
+    wanted.heartbeat /= PARTS;
+    if (!system_allows_any_option(fixes->scenario->preset))
+        override_changed_timers(&fix_add(fixes, &finer)->variant, fixes->options, &wanted);
+}
+
 /* Proposes to send heartbeats twice as often. If the interval is already one tick, halves the tick
  * instead, and doubles the timeouts' tick counts to keep their length. */
 static void propose_faster_heartbeats(struct fixes *fixes)
@@ -201,16 +244,10 @@ static void propose_faster_heartbeats(struct fixes *fixes)
     struct raft_options wanted = *fixes->options;
     if (wanted.heartbeat * timer_unit_ns(&wanted) < 2 * NS_PER_MS)
         return;
-    if (wanted.tick_ns && wanted.heartbeat == 1) {
-        wanted.tick_ns /= 2;
-        wanted.election_base *= 2;
-        wanted.election_min *= 2;
-        wanted.election_max = 2 * wanted.election_max + 1;
-        wanted.candidate_min *= 2;
-        wanted.candidate_max *= 2;
-    } else {
+    if (wanted.tick_ns && wanted.heartbeat == 1)
+        divide_tick(&wanted, 2);
+    else
         wanted.heartbeat /= 2;
-    }
     override_changed_timers(&fix_add(fixes, &more)->variant, fixes->options, &wanted);
 }
 
@@ -263,6 +300,7 @@ void propose_timer_fixes(struct fixes *fixes)
     propose_default_timeouts(fixes);
     if (!scenario_is_kraft(fixes->scenario))
         propose_wider_timeout_range(fixes);
+    propose_finer_tick(fixes);
     if (heartbeats_keep_leader(fixes->options))
         propose_longer_timeouts(fixes);
     else

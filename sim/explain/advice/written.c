@@ -5,11 +5,11 @@
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/fix.h"
 
-/* Lists the object and those nested in it, such as "snapshot" or "produce". */
+/* Lists the object and those nested in it, such as "snapshot". */
 static void add_object(struct fixes *fixes, const char *path, const cJSON *json,
                        enum settings_owner owner)
 {
-    static const char *const parts[] = {NULL, "snapshot", "propose", "read", "produce", "consume"};
+    static const char *const parts[] = {NULL, "snapshot"};
     for (size_t i = 0; i < countof(parts); i++) {
         const cJSON *part = parts[i] ? json_member(json, parts[i]) : json;
         if (!cJSON_IsObject(part))
@@ -26,7 +26,6 @@ void list_settings_objects(struct fixes *fixes)
     const struct scenario *scenario = fixes->scenario;
     const cJSON *cluster = json_member(fixes->tree, "cluster");
     const cJSON *overrides = json_member(cluster, "overrides");
-    const cJSON *clients = json_member(fixes->tree, "clients");
     add_object(fixes, "cluster.raft", json_member(cluster, "raft"), OF_CLUSTER);
     for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next)
         add_object(fixes, str("cluster.overrides%s", path_key(one->string)), one, OF_NODE);
@@ -34,8 +33,6 @@ void list_settings_objects(struct fixes *fixes)
         add_object(fixes, str("%s.set", timeline_entry_path(scenario, &scenario->items[i])),
                    json_member(timeline_entry_json(fixes, &scenario->items[i]), "set"), OF_NODE);
     add_object(fixes, "elector", json_member(fixes->tree, "elector"), OF_ELECTOR);
-    for (int i = 0; i < cJSON_GetArraySize(clients); i++)
-        add_object(fixes, str("clients[%d]", i), cJSON_GetArrayItem(clients, i), OF_CLIENT);
 }
 
 bool changes_key(const struct fix *fix, const char *path)
@@ -96,34 +93,31 @@ void extend_fixes_to_all_nodes(struct fixes *fixes)
             repeat_change_for_nodes(fixes, &fixes->items[i], fixes->items[i].variant.sets.items[k]);
 }
 
-/* Facts about the system and its load are not choices. Protections, which include all settings of
- * topics, buffers and timeouts have fixes of their own that state the risk of each direction. */
+/* Facts about the system and its load are not choices. Protections and Raft's timers have fixes of
+ * their own that state the risk of each direction. */
 static bool may_undo(const struct fixes *fixes, const struct settings_object *object,
                      const cJSON *key)
 {
     static const char facts[] = " preset flavor protocol backend rules needs start at term log "
-                                "tick_phase topic group every from until size keys one_at_a_time "
-                                "make restore delays_syncs snapshot propose produce consume ";
-    static const char protections[] = " pre_vote check_quorum step_down_on_removal read read_lease "
-                                      "min_voters elr acks consistency buffer ";
+                                "tick_phase every size make restore delays_syncs snapshot ";
+    static const char protections[] =
+        " pre_vote check_quorum step_down_on_removal read read_lease min_voters elr ";
     const char *word = str(" %s ", key->string), *path = str("%s.%s", object->path, key->string);
     for (size_t i = 0; cJSON_IsBool(key) && i < fixes->count; i++)
         if (changes_key(&fixes->items[i], path))
             return false;
     return !strstr(facts, word) && !strstr(protections, word) &&
-           (object->owner == OF_ELECTOR ||
-            (!option_is_timer(key->string) && strcmp(key->string, "timeout") != 0));
+           (object->owner == OF_ELECTOR || !option_is_timer(key->string));
 }
 
-/* Proposes to delete the key from all objects of one owner, such as all clients. */
+/* Proposes to delete the key from all objects of one owner, such as all nodes. */
 static void propose_undoing(struct fixes *fixes, enum settings_owner owner, const cJSON *key)
 {
     static const struct fix_kind kind = {EFFORT_DEFAULTS, .does = "",
                                          .price = "you lose what the setting was meant for"};
     static const char *const owners[] = {[OF_CLUSTER] = "the cluster's",
                                          [OF_NODE] = "the servers' own",
-                                         [OF_ELECTOR] = "the elector's",
-                                         [OF_CLIENT] = "the clients'"};
+                                         [OF_ELECTOR] = "the elector's"};
     struct fix *fix = fix_add(fixes, &kind);
     for (size_t i = 0; i < fixes->object_count; i++) {
         const cJSON *same = json_member(fixes->objects[i].json, key->string);
@@ -134,7 +128,7 @@ static void propose_undoing(struct fixes *fixes, enum settings_owner owner, cons
     fix->condition = str("%s setting \"%s\"", owners[owner], key->string);
     char *value = json_text(key);
     fix->does =
-        str("Undo %s setting %s%s", owners[owner], key->string, IF(!key->child, " = %s", value));
+        str("Remove %s setting %s%s", owners[owner], key->string, IF(!key->child, " = %s", value));
     free(value);
     fix->undone = name_hash(fix->condition);
 }
