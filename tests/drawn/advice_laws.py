@@ -1,9 +1,8 @@
-"""Checks that the causes and fixes of `explain` concern its subject, on random incidents with objectives.
+"""Checks the table of reruns that `explain` prints, on random incidents with and without topics.
 
 usage: advice_laws.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]
-The JSON of `explain` only says what to change. Each effect is measured by `raftsim run`."""
+A cure is a single change that removes the problem. It may have another value in another explanation, so only its kind is compared."""
 import json
-import math
 import re
 import shlex
 import sys
@@ -13,134 +12,130 @@ from laws.case import Case, require
 from laws.reading import figure, harms
 from laws.runner import law, main
 from objective_incidents import objective_incident
-from scenario_facts import Json, has_topics
+from scenario_facts import Json, is_rolling, ms, node_names, parse_ms
 
-RUNS = 6  # This is the fewest that can confirm a fix.
-OTHER_SEEDS = 7
 FAILURES = ("command.refused", "command.unknown", "read.refused", "read.unknown", "produce.unknown")
-UNITS_MS = {None: 1, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}
+WAIT = "client.wait_ms"
 
 
-def explanation(case: Case) -> tuple[Json, Json]:
-    """Returns the seed's incident and its explanation."""
+def rows_of(case: Case, name: str, scenario: Json) -> list[Json]:
+    explained = json.loads(case.shared_output("explain", name, scenario, "--format", "json", "--jobs", "1"))
+    return explained["reruns"]["rows"] if explained["reruns"] else []
+
+
+def troubled_incident(case: Case) -> tuple[Json, list[Json]]:
+    """Returns the seed's incident and its rows. Skips the law if nothing went wrong."""
     scenario = objective_incident(case.seed)
-    return scenario, json.loads(case.shared_output("explain", "incident", scenario, "-v", "--format", "json",
-                                                   "--runs", str(RUNS), "--jobs", "1"))
-
-
-def explained_incident(case: Case) -> tuple[Json, Json]:
-    """Like `explanation`, but skips the law unless the incident has a subject to measure."""
-    result = case.run("incident", objective_incident(case.seed))
+    result = case.run("incident", scenario)
     require(result["verdict"] != "pass" or harms(result))
-    scenario, explained = explanation(case)
-    require(explained["subject"] and explained["subject"]["measure"])
-    return scenario, explained
+    rows = rows_of(case, "incident", scenario)
+    require(rows)
+    return scenario, rows
 
 
-def rerun(case: Case, scenario: Json, explained: Json, sets: list[str], offset: int = 0) -> Json:
-    """Runs the incident that the advice is about. A check becomes an objective, so that both are read alike."""
-    subject = explained["subject"]
-    if subject["kind"] == "check":
-        scenario = scenario | {"objectives": scenario["expect"], "expect": {}}
-    flags = [word for one in explained["advice_about"] + sets for word in ("--set", one)]
-    return json.loads(case.shared_output("run", "rerun", scenario, "--format", "json", "--seed", str(case.seed + offset), *flags))
+def kind_of(row: Json) -> str:
+    """Returns the instruction without its reason, its numbers and the names of nodes."""
+    instruction = re.split(r": | \(", row["text"])[0].lower()
+    return re.sub(r"\b(host-)?[nbc]\d+\b|\d+(\.\d+)?( m?s\b)?", "#", instruction)
 
 
-def badness(result: Json, subject: Json) -> float:
-    """Returns the limited measure, negated for a lower limit. A value that would grow for ever is infinite."""
-    objective = next(one for one in result["objectives"] if one["name"] == subject["measure"])
-    if objective["value"] is None:
-        return math.inf if objective["beyond_limit"] else -math.inf
-    if subject["limit"].startswith(">"):
-        return -objective["value"]
-    return math.inf if objective["value_text"].startswith("at least") else objective["value"]
+def single_changes(rows: list[Json]) -> list[Json]:
+    return [row for row in rows if row["kind"] == "change" and not row["is_pair"]]
 
 
-def is_lower(before: Json, after: Json, subject: Json, claimed: Json) -> bool:
-    """A harm other than lost data has no single metric. It must be gone, or the figure in `claimed` must be lower."""
-    if subject["limit"]:
-        return badness(after, subject) < badness(before, subject)
-    if subject["harm"] == "data-lost":
-        return any(figure(after, name) < figure(before, name) for name in ("data.lost", "produce.lost"))
-    return subject["harm"] in harms(before) - harms(after) or any(
-        claimed.get(name, math.inf) < claimed.get(f"{name}_before", 0) for name in ("value", "median"))
+def causes(rows: list[Json]) -> set[str]:
+    return {row["entry"] or kind_of(row) for row in rows if row["is_cause"]}
 
 
-@law("Raft", "Kafka", "objective")
-def necessary_cause_matters(case: Case) -> Iterator[str]:
-    """Removing a cause that is called necessary lowers the subject's measure."""
-    scenario, explained = explained_incident(case)
-    subject = explained["subject"]
-    if {cause["text"] for cause in explained["causes"]} != set(explained["necessary"]) - {"the faults"}:
-        yield "`causes` and `necessary` differ"
-    for cause in explained["causes"]:
-        case.count(subject["kind"], scenario)
-        removal = [f"{cause['entry']}=null"] if cause["entry"] else cause["set"]
-        if not is_lower(rerun(case, scenario, explained, []), rerun(case, scenario, explained, removal), subject, cause["subject"]):
-            yield f"{subject['measure']} does not fall without {cause['text']}"
+def differences(cures: list[Json], before: list[Json], after: list[Json]) -> Iterator[str]:
+    kinds = {kind_of(row) for row in single_changes(after)}
+    for cure in cures:
+        if kind_of(cure) not in kinds:
+            yield f"the row '{cure['text']}' is gone"
+    for cause in sorted(causes(after) - causes(before)):
+        yield f"{cause} became a cause"
 
 
-@law("Raft", "Kafka", "objective")
-def numbered_fix_matters(case: Case) -> Iterator[str]:
-    """Every numbered fix lowers the subject's measure, on the explained seed or on most others."""
-    scenario, explained = explained_incident(case)
-    subject = explained["subject"]
-    fixes = [fix for fix in explained["advice"] if fix["helps"] and fix["actionable"]]
-    if len(fixes) != sum(line["what"].isdigit() for line in explained["advice_words"]):
-        yield "the numbered fixes are not those that help and are actionable"
-
-    def helps(fix: Json, offset: int) -> bool:
-        return is_lower(rerun(case, scenario, explained, [], offset), rerun(case, scenario, explained, fix["set"], offset),
-                        subject, fix["subject"])
-    for fix in fixes:
-        case.count(subject["kind"], scenario)
-        if not helps(fix, 0) and 2 * sum(helps(fix, offset + 1) for offset in range(OTHER_SEEDS)) < OTHER_SEEDS:
-            yield f"{subject['measure']} does not fall with {' '.join(fix['set'])}"
+def changes_of_table(case: Case, rows: list[Json], name: str, scenario: Json) -> Iterator[str]:
+    cures = [row for row in single_changes(rows) if row["removes_problem"]]
+    case.count("cure" if cures else "no cure", scenario)
+    yield from differences(cures, rows, rows_of(case, name, scenario))
 
 
-def table_of_reruns(explained: Json) -> tuple[list[dict[str, str]], str]:
-    """Returns the rows of the table as it is printed, and the notes below it. A row maps each title to its cell."""
-    items = next(section["items"] for section in explained["page"] if section.get("title") == "RERUNS")
-    titles, *rows = ([cell.get("text", "") for cell in row] for row in items[0]["rows"])
-    return ([dict(zip(["label", *titles[1:]], row)) for row in rows], " ".join(item.get("text") or "" for item in items[1:]))
+@law("Raft", "Kafka", "change", "without")
+def command_reproduces_row(case: Case) -> Iterator[str]:
+    """The command of every row runs to its end, and gives that row's wait, failed requests and lost records."""
+    scenario, rows = troubled_incident(case)
+    for row in rows:
+        case.count(row["kind"], scenario)
+        words, shown = shlex.split(row["command"]), row["this_seed"]
+        if [value for flag, value in zip(words, words[1:]) if flag == "--set"] != row["set"]:
+            yield f"the command of '{row['text']}' differs from its `set`"
+        result = json.loads(case.command(*words[1:], "--format", "json"))
+        if "matched no target" in json.dumps(result):
+            yield f"the command of '{row['text']}' stops at a fault without a target"
+        wait = figure(result, WAIT)
+        if all(abs((shown["wait_ms"] or 0) - one) > 0.001 for one in (wait, max(wait, figure(result, "client.cold_start_wait_ms")))):
+            yield f"'{row['text']}' has a wait of {shown['wait_ms']} ms, and its command {wait} ms"
+        counts = sum(figure(result, name) for name in FAILURES), figure(result, "data.lost")
+        if counts != (shown["failed"] + shown["failed_at_start"], shown["lost"]):
+            yield f"'{row['text']}' has {shown}, and its command {counts} failed and lost"
 
 
-def is_shown(row: dict[str, str], title: str, value: float) -> bool:
-    """A column may be left out only if it is all zero, or repeats the subject's."""
-    cell = row.get(title, list(row.values())[1]).removeprefix("at least ").removeprefix("just over ").split(" (")[0]
-    printed = re.fullmatch(r"([\d.,]+)(?: (ms|s|min|h))?", cell)
-    if title not in row and not value:
-        return True
-    if not printed or bool(printed[2]) != (title == "longest wait"):
-        return False
-    rounding = 0.501 * 10 ** -len(printed[1].partition(".")[2]) if printed[2] else 0
-    return abs(float(printed[1].replace(",", "")) - value / UNITS_MS[printed[2]]) <= rounding
+@law("cure")
+def objective_removes_no_fix(case: Case) -> Iterator[str]:
+    """If the run misses a limit on the clients' wait that a change meets, that change is a row with and without the limit."""
+    scenario, rows = troubled_incident(case)
+    written = rows[0]
+    waits = [(written[key] or written["this_seed"])["wait_ms"] or 0 for key in ("this_seed", "median")]
+    limit_ms = round(min(waits) / 2)
+    cures = [row for row in single_changes(rows)
+             if all(((row[key] or row["this_seed"])["wait_ms"] or 0) < limit_ms for key in ("this_seed", "median"))]
+    require(cures and WAIT not in scenario.get("objectives", {}))
+    case.count("cure", scenario)
+    stricter = scenario | {"objectives": scenario.get("objectives", {}) | {WAIT: f"<= {limit_ms}ms"}}
+    yield from differences(cures, rows, rows_of(case, "stricter", stricter))
 
 
-@law("Raft", "Kafka", "failed requests")
-def row_equals_run(case: Case) -> Iterator[str]:
-    """A numbered fix's wait and counts are those of `raftsim run` with its --set, unless a note says that the run stops."""
-    scenario, explained = explanation(case)
-    lines = explained["advice_words"]
-    commands = {line["what"]: after["text"] for line, after in zip(lines, lines[1:]) if line["what"].isdigit()}
-    require(commands)
-    rows, notes = table_of_reruns(explained)
-    for number, command in commands.items():
-        words = shlex.split(command)
-        row = next(row for row in rows if re.search(rf"\bfix {number}\b", row["label"]))
-        result = json.loads(case.command("run", case.save("incident", scenario), "--format", "json", *words[words.index("--seed"):]))
-        if re.search(rf"fix {number}\b[^.]*a fault finds no target", notes):
-            case.count("stops", scenario)
-            if "matched no target" not in json.dumps(result):
-                yield f"the run with fix {number} does not stop"
-            continue
-        failed = sum(figure(result, name) for name in FAILURES)
-        case.count("failed requests" if failed else "no failed request", scenario)
-        measured = {"longest wait": figure(result, "client.wait_ms"), "failed requests": failed,
-                    "lost records" if has_topics(scenario) else "lost writes": figure(result, "data.lost")}
-        for title, value in measured.items():
-            if not is_shown(row, title, value):
-                yield f"`run` gives {title} {value:g}, but the row is {row}"
+def with_other_targets(scenario: Json, result: Json) -> Json:
+    """Returns the scenario with the same faults. Roles become the nodes that they meant, and one name becomes a list."""
+    timeline = []
+    for step in scenario["timeline"]:
+        actions = [action for action in result["actions"] if action["id"] == step.get("id")]
+        if "node" in step and not is_rolling(step) and len(actions) == 1 and actions[0].get("nodes"):
+            step = step | {"node": actions[0]["nodes"]}
+        timeline.append(step)
+    return scenario | {"timeline": timeline}
+
+
+@law("cure", "Raft", "Kafka")
+def other_targets_remove_no_fix(case: Case) -> Iterator[str]:
+    """Naming the nodes that the faults hit removes no cure, and adds no cause."""
+    scenario, rows = troubled_incident(case)
+    result = case.run("incident", scenario)
+    named = with_other_targets(scenario, result)
+    require(named != scenario and case.run("named", named)["metrics"] == result["metrics"])
+    yield from changes_of_table(case, rows, "named", named)
+
+
+def harmless_fault(case: Case, scenario: Json) -> Json:
+    node = case.chance.choice(node_names(scenario))
+    start = parse_ms(scenario["timeline"][0]["at"]) * case.chance.uniform(0.6, 1.2)
+    return {"id": "harmless", "at": ms(start), "optional": True} | case.chance.choice([
+        {"do": "clock-drift", "node": node, "ppm": 1, "for": "20s"}, {"do": "pause", "node": node, "for": "2ms"},
+        {"do": "delay", "from": node, "add": "100us", "for": "20s"}])
+
+
+@law("cure", "Raft", "Kafka")
+def harmless_fault_removes_no_fix(case: Case) -> Iterator[str]:
+    """A fault that changes neither the verdict nor the problem's size removes no cure, and adds no cause."""
+    scenario, rows = troubled_incident(case)
+    more = scenario | {"timeline": [*scenario["timeline"], harmless_fault(case, scenario)]}
+    before, after = case.run("incident", scenario), case.run("harmless", more)
+    require(before["verdict"] == after["verdict"] and harms(before) == harms(after) and
+            [one["answer"] for one in before["objectives"]] == [one["answer"] for one in after["objectives"]] and
+            abs(figure(before, WAIT) - figure(after, WAIT)) <= figure(before, WAIT) / 10)
+    yield from changes_of_table(case, rows, "harmless", more)
 
 
 if __name__ == "__main__":

@@ -488,6 +488,7 @@ class ScenarioBuilder:
         lasts = self.generator.accepts_duration(action) and self.flip_coin(0.8)
         length = self.distribution_between(self.duration_ms / 200, self.duration_ms / 3) if lasts else None
         given = times | self.dependent_parameters(action, keys) | {"do": action, "for": length}
+        given["skip"] = True if (self.seed + len(action)) % 23 == 0 else None
         return self.random_object(schema, {"do": action} | given)
 
     def random_timeline_entry(self, action):

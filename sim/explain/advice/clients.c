@@ -33,21 +33,39 @@ static void propose_patient_producers(struct fixes *fixes)
     fix->own = IF(is_kafka, "delivery.timeout.ms = 120000");
 }
 
-/* A system's usual client is left alone: with an "ask", it would lose its other defaults. */
+/* Makes client `i` ask `wanted` instead of `present`. A system's usual client loses its defaults
+ * with an "ask", so its timeout is then written out. */
+static void change_choice_of_server(const struct fixes *fixes, struct trial_variant *variant,
+                                    uint32_t i, enum ask present, enum ask wanted)
+{
+    const struct client_plan *client = &fixes->scenario->clients[i];
+    const cJSON *json = cJSON_GetArrayItem(json_member(fixes->tree, "clients"), (int)i);
+    size_t count = variant->sets.count;
+    if (json_member(json, "propose") && client->ask == present)
+        variant_add_override(variant, "clients[%u].propose.ask=%s", i, ask_names[wanted]);
+    if (client->read.given && client->read.ask == present)
+        variant_add_override(variant, "clients[%u].read.ask=%s", i, ask_names[wanted]);
+    if (variant->sets.count > count && client->is_usual && !json_member(json, "timeout"))
+        variant_add_override(variant, "clients[%u].timeout=%s", i,
+                             duration_write(client->timeout_ns).text);
+}
+
+void send_clients_to_leader(const struct fixes *fixes, struct trial_variant *variant)
+{
+    for (uint32_t i = 0; i < fixes->scenario->client_count; i++) {
+        change_choice_of_server(fixes, variant, i, ASK_ANY, ASK_LEADER);
+        change_choice_of_server(fixes, variant, i, ASK_SAME, ASK_LEADER);
+    }
+}
+
+/* How a system's usual client chooses a server is not a setting, so it is left alone. */
 static void propose_choice_of_server(struct fixes *fixes, const struct fix_kind *kind,
                                      enum ask present, enum ask wanted)
 {
     struct fix *fix = fix_add(fixes, kind);
-    for (uint32_t i = 0; i < fixes->scenario->client_count; i++) {
-        const struct client_plan *client = &fixes->scenario->clients[i];
-        const cJSON *json = cJSON_GetArrayItem(json_member(fixes->tree, "clients"), (int)i);
-        if (client->kind != CLIENT_PROPOSES || client->is_usual)
-            continue;
-        if (json_member(json, "propose") && client->ask == present)
-            fix_set(fix, "clients[%u].propose.ask=%s", i, ask_names[wanted]);
-        if (client->read.given && client->read.ask == present)
-            fix_set(fix, "clients[%u].read.ask=%s", i, ask_names[wanted]);
-    }
+    for (uint32_t i = 0; i < fixes->scenario->client_count; i++)
+        if (!fixes->scenario->clients[i].is_usual)
+            change_choice_of_server(fixes, &fix->variant, i, present, wanted);
 }
 
 static void propose_all_endpoints(struct fixes *fixes)

@@ -319,6 +319,8 @@ void propose_undoing_settings(struct fixes *fixes);
  * (timers.c). */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of);
+/* Adds the changes that make every Raft client use only the leader (clients.c). */
+void send_clients_to_leader(const struct fixes *fixes, struct trial_variant *variant);
 /* Makes the fix add `count` non-voting brokers (members.c). Returns false if a rerun would overrate
  * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
