@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from commands import can_be_tuned, json_output, set_flags
 from incident_edits import small_incident, with_raft, with_scaled_timeout
 from laws.case import Case, require
+from laws.reading import changes_without_warning
 from laws.runner import law, main
 from scenario_facts import Json
 
@@ -49,11 +50,11 @@ def gates_judge_alike(case: Case) -> Iterator[str]:
 
 @law()
 def advice_is_not_worse(case: Case) -> Iterator[str]:
-    """`compare` rates neither the top fix of `explain` nor the choice of `tune` as worse than leaving the scenario as it is."""
+    """`compare` rates neither the first change without a warning in `explain` nor the choice of `tune` as worse than no change."""
     scenario = incident_and_change(case.seed)[1]
     require(can_be_tuned(scenario))
     file = case.save("b", scenario)
-    fixes = [set_flags(one["set"]) for one in json_output(case, "explain", file)["advice"] if one["helps"]]
+    fixes = [set_flags(one["set"]) for one in changes_without_warning(json_output(case, "explain", file))]
     tuned = json_output(case, "tune", file, "--budget", "200ms")
     advised = {"explain": fixes[0] if fixes else [],
                "tune": shlex.split(tuned["recommended"]["flags"]) if tuned["verdict"] == "change" else []}

@@ -11,6 +11,7 @@ from commands import can_be_tuned, json_output, set_flags
 from incident_edits import small_incident
 from incidents import cut_short, with_objectives
 from laws.case import Case
+from laws.reading import changes_without_warning
 from laws.runner import law, main
 from scenario_facts import Json
 
@@ -92,7 +93,7 @@ def objective_has_one_answer(case: Case) -> Iterator[str]:
             advice = [shlex.split(tuned["recommended"]["flags"])]
     elif case.seed % TURNS == EXPLAIN:
         explained = json_output(case, "explain", "b.json", "--runs", "2")
-        advice = [set_flags(one["set"]) for one in explained["advice"] if one["helps"]]
+        advice = [set_flags(one["set"]) for one in changes_without_warning(explained) if one["removes_problem"]]
         if answer(explained) != answer(case.run("b", scenario)):
             yield "run and explain disagree"
     yield from disagreements(case, results)

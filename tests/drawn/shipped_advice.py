@@ -1,4 +1,4 @@
-"""Checks that `compare` never finds a scenario worse after the best fix or the best setting that `explain` advises.
+"""Checks that `compare` never finds a scenario worse after the first two changes that `explain` shows without a warning.
 
 usage: shipped_advice.py PROGRAM RUNS FILE_OR_FOLDER...
 Prints the command for each failure, and for each fix that leaves some runs unsafe. The last line has the counts."""
@@ -10,6 +10,8 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from laws.reading import changes_without_warning
+
 PROGRAM, RUNS = sys.argv[1:3]
 
 
@@ -20,14 +22,12 @@ def run_json(*words):
 
 
 def compare_advised_fixes(file):
-    """Returns the verdict and the command for the best fix and for the best setting."""
+    """Returns the verdict and the command for each of those changes."""
     explained = run_json("explain", file)
-    if "advice" not in explained:
+    if "reruns" not in explained:
         return [("error", ["explain", file])]
-    fixes = [fix for fix in explained["advice"] if fix["helps"]]
-    setting = next((fix for fix in fixes if fix["setting"]), None)
     commands = [["compare", file, *(word for change in fix["set"] for word in ("--set", change))]
-                for fix in fixes if fix is fixes[0] or fix is setting]
+                for fix in changes_without_warning(explained)[:2]]
     return [(run_json(*command)["verdict"], command) for command in commands]
 
 

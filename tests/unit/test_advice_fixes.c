@@ -147,7 +147,7 @@ static const struct row options[] = {
      "clients[0].reconnect=1s"},
     {"no vote was split", PRESET("etcd-3.5", ""), "finer tick", NONE},
     {"the elector's timer", KAFKA(6, REPLICAS(3, 2)) ", 'elector': {'timeout': '30s'}",
-     "default of broker.session.timeout.ms", "elector.timeout=null", "a timer ... !keeps data"},
+     "default of a setting", "elector.timeout=null", "a timer ... !keeps data"},
 };
 
 #define TIMEOUT(min, max) R "election_timeout=['" min "', '" max "']"

@@ -177,8 +177,7 @@ void propose_preventing_fault(struct fixes *fixes, const struct item *entry, con
 const char *fault_remedy(const struct fixes *fixes, const struct item *entry)
 {
     enum part part = infrastructure_affected_by(fixes, entry);
-    return part == NO_PART ? NULL
-                           : str("%.*s", (int)strcspn(kinds[part].does, ":"), kinds[part].does);
+    return part == NO_PART ? NULL : fix_instruction(&(struct fix){.does = kinds[part].does});
 }
 
 /* ---- permanent conditions ---- */

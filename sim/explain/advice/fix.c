@@ -255,10 +255,9 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     for (size_t i = 0;
          before->elector == &elector_kraft && !*fix->own && i < fix->variant.sets.count; i++)
         fix->own = kafka_timer_text(after, fix->variant.sets.items[i]);
-    if (fix->undone && strstr(fix->own, " = ")) { /* use the system's name, not the scenario's */
-        const char *name = str("%.*s", (int)(strstr(fix->own, " = ") - fix->own), fix->own);
-        fix->does = str("Go back to the default of %s", name);
-        fix->condition = str("the value of %s", name);
+    if (fix->undone && *fix->own) { /* `own` has the system's name and its default value */
+        fix->does = "Go back to the default of a setting";
+        fix->condition = str("a setting other than the default %s", fix->own);
     }
     if (fix->assumes_plan) { /* the operator's procedure is then no certain cause either */
         fix->summary = fix_instruction(fix);

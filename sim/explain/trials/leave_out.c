@@ -1,5 +1,7 @@
 #include "sim/explain/trials/leave_out.h"
 
+#include "sim/explain/trials/missing_target.h"
+
 void variant_leave_out(struct trial_variant *variant, const struct scenario *scenario,
                        const struct item *entry)
 {
@@ -8,30 +10,6 @@ void variant_leave_out(struct trial_variant *variant, const struct scenario *sce
         variant_add_override(variant, "chaos[%u].skip=true", index - timeline_count(scenario));
     else
         variant_add_override(variant, "timeline[%u].skip=true", index);
-}
-
-/* Makes the entry that stopped the run optional, and with it all that share its entry_bit. Returns
- * that bit. */
-static uint64_t excuse_missed_entry(const struct run *run, struct scenario *scenario)
-{
-    uint64_t bit = entry_bit(run->cluster->missed_item - 1);
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        scenario->items[i].optional |= !scenario->items[i].chaos && entry_bit(i) == bit;
-    return bit;
-}
-
-uint64_t run_past_missing_targets(struct run *run, struct scenario *scenario, uint64_t seed,
-                                  const struct run_options *options)
-{
-    uint64_t targetless = 0;
-    run_execute(run, scenario, seed, options);
-    while (run->end == RUN_MISSED_TARGET) {
-        uint64_t bit = excuse_missed_entry(run, scenario);
-        must(!(targetless & bit));
-        targetless |= bit;
-        run_execute(run, scenario, seed, options);
-    }
-    return targetless;
 }
 
 static void add_optional_entries(struct strs *sets, const struct scenario *scenario,
@@ -73,11 +51,8 @@ struct strs sets_to_pass_missing_targets(const struct scenario *scenario, uint64
     const struct run_options options = {0};
     run_execute(run, scenario, seed, &options);
     if (run->end == RUN_MISSED_TARGET && has_had_fault(run->cluster) &&
-        apply_variant(&(struct trial_variant){0}, scenario, &copy)) {
-        uint64_t first = excuse_missed_entry(run, &copy);
-        add_optional_entries(&sets, &copy,
-                             first | run_past_missing_targets(run, &copy, seed, &options));
-    }
+        apply_variant(&(struct trial_variant){0}, scenario, &copy))
+        add_optional_entries(&sets, &copy, run_past_missing_targets(run, &copy, seed, &options));
     run_free(run);
     scenario_close(&copy);
     return sets;

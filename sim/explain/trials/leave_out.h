@@ -9,10 +9,6 @@
  * random choices. */
 void variant_leave_out(struct trial_variant *variant, const struct scenario *scenario,
                        const struct item *entry);
-/* Runs the scenario. Whenever an entry finds no target, makes that entry optional and starts again.
- * Returns the entry_bit of each such entry. */
-uint64_t run_past_missing_targets(struct run *run, struct scenario *scenario, uint64_t seed,
-                                  const struct run_options *options);
 /* Returns the --set values that repeat trial 0 of the variant: its own, and "optional" for each
  * entry that found no target. */
 struct strs variant_command_sets(const struct trial_variant *variant,

@@ -6,7 +6,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/base/rng.h"
-#include "sim/explain/trials/leave_out.h"
+#include "sim/explain/trials/missing_target.h"
 #include "sim/scenario/key_roles.h"
 #include "sim/study/batch/batch.h"
 

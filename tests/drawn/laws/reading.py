@@ -76,6 +76,12 @@ def harms(run: Json) -> set[str]:
     return set(names) - {"fault-not-fired"}
 
 
+def changes_without_warning(explained: Json) -> list[Json]:
+    """Returns the changes that `explain` shows by default, and on which it notes nothing but their cost."""
+    return [row for row in (explained["reruns"] or {}).get("rows", [])
+            if row["kind"] == "change" and row["shown"] and all(note["kind"] == "cost" for note in row["notes"])]
+
+
 def length_or_endless(result: Json, name: str) -> float:
     """Like `figure`, but an unfinished wait is infinite too. Its metric only tells when raftsim stopped waiting.
     docs/measures.md: "An outage that outlasts this extra time counts as endless"
