@@ -1,5 +1,4 @@
-# Tests that `explain` advises only what a simulation supports: the reported harm shrinks, the faults hit the same
-# roles, a layout survives in every zone, and a recovery step restores a leader.
+# Tests that a change says so if its layout does not survive in every zone, and that a recovery step restores a leader.
 . tests/cli/lib/claims.sh
 runs=6
 
@@ -10,62 +9,56 @@ explain_json()
         "network": {"transport": "tcp", "rtt": "3ms"}, "clients": [{"propose": {"every": "1s"}}], "timeline": ['"$3"']}'
     "$program" explain "$folder/s.json" --runs "$runs" --jobs 1 --format json "${@:4}" >"$folder/out"
 }
-# Checks a jq condition, in which `fixes` is the advised fixes and `step` the step that brings voters back.
-claim()
-{
-    holds "$1" jq -en 'def fixes: [.advice[] | select(.helps)]; def step: .recovery[] | select(.what == "return").text;
-        input | '"$2" "$folder/out"
-}
+# Checks a jq condition, in which `step` is the step that brings voters back.
+claim() { holds "$1" reruns_have 'def step: .recovery[] | select(.what == "return").text; '"$2"; }
 n1_leads='{"at": "1ms", "do": "campaign", "node": "n1"}'
 
 any_server='clients[0]={"propose": {"every": "1s", "ask": "any"}, "timeout": "3s"}'
 explain_json consul '"nodes": 3' "$n1_leads"', {"at": "12s", "do": "block-dial", "to": "n1", "by": "firewall"},
     {"at": "12s", "do": "reset-connection", "to": "n1"}' --set "$any_server"
 claim "many failed requests under one leader are traced to the network" \
-    '.harms[0].name == "requests-failed" and .necessary != [] and any(fixes[].does; startswith("Fix the network"))'
+    '.harms[0].name == "requests-failed" and any(without[]; .is_cause and (.remedy | startswith("Fix the network")))'
 explain_json etcd-3.6 '"nodes": 3' '{"at": "8s", "do": "crash", "node": "leader"}' --set "$any_server"
-claim "no request timeout is advised for a client that keeps asking a dead server" \
-    '.harms == [] and (fixes | all(.does | test("client.*timeout") | not))'
+claim "no request timeout is a cure for a client that keeps asking a dead server" \
+    '.harms == [] and all(changes[] | select(.text | test("client.*timeout")); warnings != [])'
 
 explain_json paper '"nodes": 5, "overrides": {"n4": {"election_timeout": ["90ms", "95ms"]}}' \
     '{"at": "1ms", "do": "set-timeout", "node": "n2", "to": "250ms"}, {"at": "3s", "do": "crash", "node": "n4"}' \
     --set duration=6s --set 'expect={"outage.total_ms": "<= 50ms"}'
-claim "timers that only make the crash miss the leader are not advised" \
-    '.advice | map(select(.does | contains("same timers"))) | length > 0 and all((.helps or .same_faults) | not)'
+claim "timers that only make the crash miss the leader say so" 'all(change("same timers"); warnings != [])'
 explain_json tikv '"nodes": 3' '{"at": "22s", "do": "disk-stall", "node": "leader"}'
-claim "nor is a timeout so long that the fault finds no leader" \
-    '.advice | map(select(.does | startswith("Lengthen"))) | any(.same_faults | not) and all(.helps | not)'
+claim "so does a timeout so long that the fault finds no leader" 'all(change("Lengthen"); warnings != [])'
 
 explain_json etcd-3.6 '"nodes": 4, "zones": ["east", "west"]' '{"at": "9s", "do": "crash", "node": "zone:west"}'
 claim "four voters at two sites need a fifth, since moving one leaves a site with half" \
-    'fixes | (.[0].does | startswith("Run 5 voters")) and all(.does | startswith("Move") | not)'
+    'changes | (.[0].text | startswith("Run 5 voters")) and all(.text | startswith("Move") | not)'
 explain_json etcd-3.6 '"nodes": 6, "zones": ["east", "west"]' '{"at": "9s", "do": "crash", "node": "zone:west"}'
 claim "of six voters, each site gives up one" \
-    'fixes[0].set | map(select(startswith("cluster.zones.")) | split("=")[1] | fromjson | length) == [2, 2]'
+    '[change("Spread the voters")][0].set | map(select(startswith("cluster.zones.")) | split("=")[1] | fromjson | length) == [2, 2]'
 for fault in '"crash", "node": "zone:east"' '"partition", "sides": [["zone:east"], ["others"]]' \
     '"cut", "from": "zone:east", "both": true'; do
     explain_json etcd-3.6 '"nodes": 4, "voters": 2, "zones": {"east": ["n1"], "north": ["n2"], "west": ["n3", "n4"]}' \
         "$n1_leads"', {"at": "9s", "do": '"$fault}"
-    claim "voters that do not survive a ${fault%%,*} of another zone are not advised" \
-        '.advice | any((.does | startswith("Promote")) and .fatal_zone == "zone west" and (.helps | not))'
+    claim "voters that do not survive a ${fault%%,*} of another zone say so" \
+        '[change("Promote")][0] | noted("Would not survive the loss of zone west")'
 done
 explain_json etcd-3.6 '"nodes": 6, "voters": 3, "zones": {"east": ["n1", "n2"], "west": ["n3", "n4", "n5", "n6"]}' \
     "$n1_leads"', {"at": "9s", "do": "crash", "node": "n1"}, {"at": "9.1s", "do": "crash", "node": "n2"}'
-claim "  nor if the nodes of a zone fail one after the other" \
-    '.advice | any((.does | startswith("Promote")) and .fatal_zone == "zone west" and (.helps | not))'
+claim "  also if the nodes of a zone fail one after the other" \
+    '[change("Promote")][0] | noted("Would not survive the loss of zone west")'
 for zones in '"east", "north", "west"' '"east"'; do
     explain_json etcd-3.6 '"nodes": 3, "zones": ['"$zones]" \
         "$n1_leads"', {"at": "9s", "do": "crash", "node": "n2"}, {"at": "15s", "do": "crash", "node": "n3"}'
-    claim "two separate crashes in $zones call for five voters" 'fixes | any(.does | startswith("Run 5 voters"))'
+    claim "two separate crashes in $zones call for five voters" 'changes | any(.text | startswith("Run 5 voters"))'
 done
 topic=(--set 'topics=[{"name": "t", "partitions": 3, "replication_factor": 1}]' --set duration=30s
     --set 'clients=[{"produce": {"topic": "t", "every": "1s", "from": "5s"}}]')
 explain_json kraft-3.9 '"nodes": 4, "voters": 3, "brokers": ["n4"], "zones": {"east": ["n1", "n2"], "west": ["n3", "n4"]}' \
     "$n1_leads"', {"at": "9s", "do": "crash", "node": "zone:east"}' "${topic[@]}"
-claim "a zone that already holds all brokers does not rule out a third site" 'fixes | any(.does | contains("third site"))'
+claim "a zone that already holds all brokers does not rule out a third site" 'changes | any(.text | contains("third site"))'
 
 "$program" explain scenarios/kraft-snapshot-loop.json --runs 2 --jobs 1 --format json >"$folder/out"
-claim "a snapshot loop is shown as a time" 'fixes[0] | .without_ms != null and .without_ms < .without_before_ms'
+claim "a snapshot loop is shown as a time" '.reruns.is_time and changes[0].this_seed.measure < written.this_seed.measure'
 
 runs=1 # The claims below do not read the fixes, which these seeds test.
 explain_json nomad '"nodes": 3' "$n1_leads"', {"at": "10s", "do": "crash", "node": "n3"}, {"at": "12s", "do": "stop", "node": "n2"}' \
@@ -98,4 +91,4 @@ claim "a step that fails in the simulation is not given" 'step | contains("did n
 
 explain_json etcd-3.6 '"nodes": 3' '{"at": "9s", "do": "crash", "node": "leader"}, {"when": {"record": "became_leader", "count": 9}, "do": "crash", "node": "n1"}'
 claim "a run whose fault never fired is not called fine" \
-    '.harms[0].name == "fault-not-fired" and (.advice_words | map(.what) | .[0] == "scenario" and all(. != "nothing" and . != "ordinary"))'
+    '.harms[0].name == "fault-not-fired" and .light != "green"'

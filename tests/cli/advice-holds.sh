@@ -11,20 +11,17 @@ explain_timeline()
 }
 
 "$program" explain scenarios/migration-pauses.json --runs 4 >"$folder/out"
-holds "the best fix for pauses is to avoid them" advised Remove "enough CPU" "--set"
-holds "  and a setting that raises the clients' wait shows it" \
-    eval 'advised Survive "election-timeout =" && says_like "wait requests as written .* 1\.62 s 27 with fix 1 .* 1\.91 s 0 without"'
+holds "the remedy for pauses is to avoid them" advised "enough CPU" "--set"
+holds "  and a longer timeout says what it costs the clients" eval 'advised "election-timeout =" "Only hides" || advised "election-timeout =" Worse'
 explain_timeline '{"at": "10s", "do": "stop", "node": "follower", "for": "20s"}, {"at": "28s", "do": "stop", "node": "leader"}' \
     --set 'cluster.raft={"preset": "nomad", "remove_dead_after": "4s"}' --set duration=70s
 tells "min_quorum is named without -v" "min_quorum = 3"
-"$program" explain scenarios/half-link-tcp.json --runs 2 >"$folder/out"
-holds "a setting that comes first is not repeated" test "$(grep -c 'Turn pre-vote on' "$folder/out")" -eq 1
 
 holds "compare does not rate the advice for shipped scenarios as worse" \
     python3 -B tests/drawn/shipped_advice.py "$program" 8 scenarios/{flapping-leader-link,cloudflare-2020,leader-paused}.json
 
 # Prints the parts of explain's advice that equivalent scenarios must share. Arguments: timeline entries.
-advice_as_json() { explain_timeline "$1" --format json && jq -c '.ordinary, (.advice[] | [.does, .own_names, .helps])' "$folder/out"; }
+advice_as_json() { explain_timeline "$1" --format json && jq -c '.reruns.rows[]? | select(.kind == "change") | [.text, .own_names]' "$folder/out"; }
 # Succeeds if two timelines get the same advice.
 have_same_advice() { advice_as_json "$1" >"$folder/first" && advice_as_json "$2" | diff "$folder/first" -; }
 # Checks that two ways to write the same fault get the same advice.

@@ -12,6 +12,7 @@
 /* etcd's documentation asks for syncs within 10 ms. */
 #define FAST_WRITE_NS (10 * NS_PER_MS)
 #define FAST_STEP_NS (NS_PER_MS / 10)
+#define FIX_DIALS "Fix the network, including firewalls and DNS"
 
 /* The kinds of infrastructure that a fault can affect. */
 enum part {
@@ -135,7 +136,7 @@ static struct fix *add_removal(struct fixes *fixes, enum part part, bool only_la
             !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
         const char *path = timeline_entry_path(scenario, entry);
         if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
-            fix->does = "Fix the network, including firewalls and DNS";
+            fix->does = FIX_DIALS;
         if (part == ADDRESSES && entry->for_given)
             fix_set(fix, "%s.for=null", path);
         if (part == ADDRESSES) /* the server still restarts */
@@ -177,6 +178,8 @@ void propose_preventing_fault(struct fixes *fixes, const struct item *entry, con
 const char *fault_remedy(const struct fixes *fixes, const struct item *entry)
 {
     enum part part = infrastructure_affected_by(fixes, entry);
+    if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
+        return FIX_DIALS;
     return part == NO_PART ? NULL : fix_instruction(&(struct fix){.does = kinds[part].does});
 }
 

@@ -103,18 +103,34 @@ judged() # word, words ...: the output begins with this verdict, whose reason ha
         grep -qF -- "$words" <<<"$verdict" || return 1
     done
 }
-advised() # number or first word of a heading, words ...: that advice of explain has them, in its text or its command
+rerun_rows() # Prints each row of explain's table of reruns on one line: its words, notes and flags, and then its cells.
 {
-    local words advice
-    advice=$(sed -n '/^WHAT WOULD/,$p' "$folder/out" | awk -v n="$1" '/^  [^ ]/ { if ($1 !~ /^[0-9]/) group = $1; on = $1 == n || group == n } on' |
-        tr -d '\\' | tr -s ' \n' ' ')
-    for words in "${@:2}"; do
-        grep -qF -- "$words" <<<"$advice" || {
-            echo "no '$words' in advice $1 of:"
-            sed -n '/^WHAT WOULD/,/^again/p' "$folder/out"
-            return 1
-        }
-    done
+    awk '/^RERUNS/ { on = 1; next } !on { next } /^  (Cells:|No other seed|None of|Add a row)/ || !/^  / { exit }
+        /^  [^ ]/ { if (row) print row " |" cells; row = substr($0, 3); cells = ""
+                    if (at = index(row, "  ")) { cells = substr(row, at); row = substr(row, 1, at - 1) }; next }
+        { row = row " " $0 } END { if (row) print row " |" cells }' "$folder/out" | tr -d '\\' | tr -s ' '
+}
+has_all_words() # words ...: one line of the input has them all, in any case
+{
+    local all kept words
+    all=$(cat) kept=$all
+    for words; do kept=$(grep -iF -- "$words" <<<"$kept"); done
+    [ -n "$kept" ] || { printf "no row has '%s' in:\n%s\n" "$*" "$all" && return 1; }
+}
+advised() { rerun_rows | has_all_words "$@"; } # words ...: one row has them all
+advised_first() { rerun_rows | grep -vE '^(As written|Without)' | head -n 1 | has_all_words "$@"; } # so has the first change
+blamed() # words ...: explain's line of causes has them
+{
+    unwrapped | grep -oE '(Causes?|Likely causes?): ([^.]|\.[^ ])*' | has_all_words "$@"
+}
+# These jq definitions read the JSON of explain: its rows that are changes, and the kinds of a row's notes.
+rerun_defs='def changes: [.reruns.rows[]? | select(.kind == "change")]; def change(words): changes[] | select(.text | contains(words));
+    def without: [.reruns.rows[]? | select(.kind == "without")]; def written: .reruns.rows[0];
+    def warnings: [.notes[].kind] - ["cost"]; def noted(words): any(.notes[].text; contains(words));'
+reruns_have() # jq condition with those definitions
+{
+    jq -en "$rerun_defs input | ($1)" "$folder/out" >/dev/null ||
+        { jq -c '.cause, (.reruns.rows[]? | [.text, .this_seed.measure, [.notes[].text]])' "$folder/out" && return 1; }
 }
 complained() { grep -q -- "$1" "$folder/err"; }
 fits() # file, or what was said: 80 columns hold it, and there is something
