@@ -10,8 +10,9 @@ enum { EVENTS_BUDGET = 2000000 }; /* events per variant; long scenarios get fewe
 
 /* The result of simulating the logged faults before and after a change of settings. */
 struct simulation {
-    uint64_t before_ns, after_ns; /* time in outages, summed over the seeds */
-    uint32_t seeds;        /* seeds whose two runs had the same faults; 0 if nothing could run */
+    uint64_t before_ns, after_ns; /* the median time without a leader */
+    uint32_t seeds;               /* 0 if nothing could run */
+    bool helps;                   /* the change would be a row of `raftsim explain` */
     const char *setting;   /* the change, in the real system's configuration syntax */
     struct strs overrides; /* the change, as PATH=VALUE */
     uint64_t election_ns;  /* the election timeout after the change */
@@ -43,25 +44,45 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
     return most_ns;
 }
 
-/* Runs each seed without and with the changed setting, and sums the outage times in `simulation`.
- * Leaves out a seed if a run is undecided or fewer faults fired with the change, and stops when the
- * event budget is spent. */
-static void run_before_and_after(const struct scenario *logged, struct trial_variant *with,
+/* Returns the median time without a working leader, including what a longer timeout hides. */
+static uint64_t median_outage_ns(const struct trial_variant *variant)
+{
+    uint64_t times_ns[TRIALS_MAX];
+    for (uint32_t i = 0; i < variant->tried; i++)
+        times_ns[i] = variant->scores[i].figures[FIGURE_MEASURE];
+    stable_sort(times_ns, variant->tried, sizeof *times_ns, compare_numbers);
+    return times_ns[variant->tried / 2];
+}
+
+/* Runs the same seeds without and with the changed setting, as far as the event budget allows, and
+ * compares them like two rows of `raftsim explain`. */
+static void run_before_and_after(const struct scenario *logged, const struct trial_variant *change,
                                  uint32_t seeds, struct simulation *simulation)
 {
     struct trials trials = {logged, .goal = {HARM_COUNT, .gauge = GAUGE_LEADERLESS}, .seed = 1,
                             .jobs = 1, .event_limit = EVENTS_BUDGET};
-    struct trial_variant without = {0};
-    for (uint32_t i = 0; i < seeds && trials.spent < 2 * (uint64_t)EVENTS_BUDGET; i++) {
+    struct trial_variant without = {0}, with = {0};
+    /* A leader that cannot commit counts as lost only if a client writes. */
+    add_writing_client(logged, &without);
+    variant_append_changes(&with, &without);
+    variant_append_changes(&with, change);
+    for (uint32_t i = 0; i < seeds && i < TRIALS_MAX && trials.spent < 2 * (uint64_t)EVENTS_BUDGET;
+         i++) {
         trials_run(&trials, &without, i + 1);
-        trials_run(&trials, with, i + 1);
-        const struct score *before = &without.scores[i], *after = &with->scores[i];
-        if (before->decided && after->decided && after->seen.fired >= before->seen.fired) {
-            simulation->before_ns += before->amount;
-            simulation->after_ns += after->amount;
-            simulation->seeds++;
-        }
+        trials_run(&trials, &with, i + 1);
+        struct score *before = &without.scores[i], *after = &with.scores[i];
+        if (!before->decided || !after->decided)
+            return;
+        before->unended = after->unended = 0; /* the logs end there too */
+        after->figures[FIGURE_MEASURE] += after->hidden_ns;
     }
+    if (!with.tried)
+        return;
+    trials.is_rare = with.tried < PROBLEM_RUNS_WANTED;
+    simulation->seeds = with.tried;
+    simulation->helps = clearly_cuts(&trials, &without, &with, FIGURE_MEASURE);
+    simulation->before_ns = median_outage_ns(&without);
+    simulation->after_ns = median_outage_ns(&with);
 }
 
 /* Simulates the logged faults with and without the setting that should prevent outages with this
@@ -104,17 +125,11 @@ static struct simulation simulate_fix(const struct adviser *adviser, enum lost_c
     return simulation;
 }
 
-/* Returns true if the changed setting cut the simulated outage time by more than 10 %. */
-static bool reduces_outage_time(const struct simulation *simulation)
-{
-    return simulation->seeds && simulation->after_ns * 10 < simulation->before_ns * 9;
-}
-
 static const char *simulated_outage_times(const struct simulation *simulation)
 {
-    return str("the cluster had no working leader for %s instead of %s (mean of %s).",
-               str_span(simulation->after_ns / simulation->seeds),
-               str_span(simulation->before_ns / simulation->seeds),
+    return str("the cluster had no working leader for %s instead of %s (median of %s).",
+               str_span(simulation->after_ns),
+               str_span(simulation->before_ns),
                str_counted(simulation->seeds, "run"));
 }
 
@@ -133,7 +148,7 @@ static const char *flag_advice(struct adviser *adviser, enum lost_cause cause, c
     const struct simulation simulation = simulate_fix(adviser, cause);
     add_advised(&adviser->advised, *simulation.setting ? simulation.setting : flag,
                 simulation.overrides);
-    if (reduces_outage_time(&simulation))
+    if (simulation.helps)
         return str(
             "Start every member with %s, so that %s. In a simulation of the logged faults, %s",
             flag, effect, simulated_outage_times(&simulation));
@@ -146,11 +161,11 @@ static const char *flag_advice(struct adviser *adviser, enum lost_cause cause, c
 static const char *timeout_advice(struct adviser *adviser, enum lost_cause cause)
 {
     const struct simulation simulation = simulate_fix(adviser, cause);
-    if (*simulation.setting && reduces_outage_time(&simulation) &&
+    if (*simulation.setting && simulation.helps &&
         simulation.election_ns > adviser->timeout.election_ns)
         adviser->timeout = simulation;
     return IF(simulation.seeds && *simulation.setting, "%s In a simulation with %s, %s",
-              reduces_outage_time(&simulation)
+              simulation.helps
                   ? "A longer timeout helps, but crashes take longer to detect."
                   : "A longer timeout does not help, because clients keep waiting "
                     "for the stalled leader.",

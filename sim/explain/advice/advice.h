@@ -1,5 +1,5 @@
-/* Finds which faults were necessary for a run's harm, and which changes would have helped, by
- * running variants of the scenario. docs/explain.md describes the rules. */
+/* Builds the table of reruns: the scenario as written, without each fault, and with each change
+ * that clearly helps. docs/explain.md describes the rules. */
 #ifndef SIM_EXPLAIN_ADVICE_ADVICE_H
 #define SIM_EXPLAIN_ADVICE_ADVICE_H
 
@@ -7,138 +7,104 @@
 #include "sim/explain/remedy/recovery_steps.h"
 #include "sim/explain/words.h"
 
-enum { TRIALS_MAX = 101 };
+#define HARMS_OF_DATA (HARM_BIT(safety) | HARM_BIT(data_lost))
 
-/* Which run the advice is about: the run that the user asked to explain (the original run), or a
- * variant of that run. */
-enum advised_run {
-    ADVISED_ORIGINAL, /* the original run */
-    /* only the beginning of a long original run, if that is enough to reproduce the problem */
-    ADVISED_BEGINNING,
-    /* the original run plus a client that waits for its writes, which reveals a worse problem */
-    ADVISED_CLIENT_ADDED,
-    /* a long run without injected faults, in which slow disks, CPUs or links cause leader losses */
-    ADVISED_FAULT_FREE
+/* What a reader must know before making a change. A note never removes a row. */
+enum note_kind {
+    NOTE_RISK,    /* to data, or of needless elections */
+    NOTE_HIDES,   /* the change only hides failures */
+    NOTE_ADDS,    /* a new harm */
+    NOTE_WORSE,   /* a figure gets clearly worse */
+    NOTE_MISSES,  /* another objective or check */
+    NOTE_REMAINS, /* the problem, or another harm */
+    NOTE_ROUTINE, /* a finding in a rolling restart, a crash or the loss of a zone */
+    NOTE_LATE,    /* a finding in a late reaction */
+    NOTE_FAULTS,  /* the faults do not hit as they did without the change */
+    NOTE_COST,    /* the catalogue's sentence, which does not affect the order of rows */
+    NOTE_KIND_COUNT
 };
 
-/* The headings under which fixes are printed. */
-enum fix_group { GROUP_END_NOW, GROUP_SURVIVE, GROUP_REMOVE_CAUSE, FIX_GROUP_COUNT };
-enum fix_group fix_group_of(const struct fix *fix);
-
-/* A necessary cause, and the reruns without it. */
-struct cause_removal {
-    const char *name;
-    const char *entry; /* a fault's place, such as "timeline[2]"; NULL for a condition */
-    struct trial_variant variant;
+struct note {
+    enum note_kind kind;
+    const char *text;
+    const char *detail; /* a further sentence for -v and JSON, or NULL */
 };
+
+enum row_kind { ROW_AS_WRITTEN, ROW_WITHOUT, ROW_CHANGE };
+
+/* A row of the table. It belongs to the string scope. */
+struct row {
+    enum row_kind kind;
+    /* fix.variant has the row's changes and scores, and fix.condition names what it removes. The
+     * other fields are only for ROW_CHANGE. */
+    struct fix fix;
+    const char *text;
+    const char *remedy;       /* for ROW_WITHOUT; may be NULL */
+    const struct item *entry; /* the fault that is left out, or NULL */
+    struct row *parts[2];     /* of a pair of changes */
+    struct note *notes;
+    size_t note_count;
+    uint64_t rank[3]; /* the keys by which changes are ordered */
+    bool is_cause, is_enough_alone;
+    bool is_shown; /* without -v */
+};
+
+struct rows {
+    struct row **items;
+    size_t count;
+};
+
+/* The everyday operations that a change of settings must also get through. */
+enum routine { ROUTINE_ROLLING_RESTART, ROUTINE_CRASH, ROUTINE_COUNT };
 
 struct advice {
-    enum advised_run subject;
-    /* the changes that turn the user's scenario into the one that the advice is about */
+    /* Ends a long run early, if its beginning has the problem too. All rows have these changes. */
     struct trial_variant staging;
-    struct scenario scenario; /* the scenario with those changes */
+    struct scenario scenario; /* the user's, with those changes */
     struct trials trials;
-    struct trial_variant before; /* the baseline: the reruns without any fix */
-    /* the name of the user's faulty code, such as "the elector", or NULL; if set, no fixes are
+    struct trial_variant *before; /* the first row's runs; NULL if nothing was rerun */
+    struct rows rows;             /* in the order of the table */
+    struct strs unhelpful;        /* the changes that were tried without a clear gain */
+    /* the name of the user's faulty code, such as "the elector", or NULL; if set, no changes are
      * tried */
     const char *buggy;
-    /* The causes: each fault or permanent condition (such as slow disks) without which the harm
-     * disappears. */
-    struct strs necessary;
-    struct cause_removal *removals; /* one for each of them, except "the faults" */
-    size_t removal_count;
-    bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
-    /* some fault could not be tested, because the reruns hit their limit on simulated events */
-    bool partly_known;
-    /* Set only if no single fault is necessary. `needs_faults`: the harm disappears when all faults
-     * are removed. `needs_no_fault`: the harm occurs even then. Both are false if that is
-     * unknown. */
-    bool needs_faults, needs_no_fault;
-    /* Set only if the necessary faults alone do not reproduce the problem. `sufficient`: each
-     * other fault that does, when it is added to them. `needs_several`: no single one does. */
-    struct strs sufficient;
-    bool needs_several;
-    /* Set only if the necessary faults do reproduce the problem. `aggravating`: each other fault
-     * without which the outage or the wait is much shorter. For a missed limit, `also_enough` takes
-     * its place: each other fault that misses the limit on its own. */
-    struct strs aggravating, also_enough;
-    /* The paths of the entries that matter only because they kept another entry from helping */
-    struct strs incidental;
-    /* The removal of each named fault that no advised fix removes. These are measured, but not
-     * advised: nobody chooses to have a crash. */
-    struct fixes preventions;
-    struct fixes undoings; /* a candidate fix for each operator's step among the causes */
-    struct trial_variant routines[ROUTINE_COUNT]; /* the latest runs of each without a fix */
-    struct fixes fixes;                           /* all fixes that were run, best first */
-    /* the number of fixes left untested, because the reruns hit their limit on simulated events */
-    uint32_t untried;
-    uint64_t objective_seeds;    /* on how many seeds the fixes were checked against objectives */
-    const char *why_not_shorter; /* why shorter timeouts are not advised, or NULL */
+    struct trial_variant routines[ROUTINE_COUNT]; /* the latest runs of each without a change */
+    uint32_t untried;    /* the faults and changes that the budget left untested */
+    bool needs_faults;   /* no single fault is a cause, but all of them together are */
+    bool needs_no_fault; /* the problem also occurs without the faults */
 };
 
 /* Runs the search and fills in `advice`. The caller releases it with advice_close. */
 void advice_find(const struct explain *explain, struct advice *advice);
 void advice_close(struct advice *advice);
 
+/* Adds the line of causes and the table to the explanation's document (reruns.c). */
+void print_reruns(const struct explain *explain, const struct advice *advice);
+/* Adds the same to the explanation's JSON. */
+void add_reruns_json(const struct explain *explain, const struct advice *advice, cJSON *tree);
+
 /* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
  * partitions that have no replica left to lead them (trouble.c). */
 struct recovery_steps list_recovery_steps(const struct explain *explain);
 const char *recovery_title(const struct explain *explain);
 
-/* ---- in words (words.c) ---- */
-
-/* Returns sentences that name the causes of the run's problem: the faults and conditions without
- * which the problem disappears. Returns "" if there is no problem to explain. */
-const char *necessary_causes_text(const struct advice *advice);
-/* Returns the same for the text, where only -v names the cause of an ordinary failover. */
-const char *cause_paragraph(const struct explain *explain, const struct advice *advice);
-/* The fixes that the advice section shows, in its order. Each gets a row in the table of reruns. */
-struct listed_fixes {
-    struct fixes numbered, trade_offs;
-    const struct fix *shorter_wait; /* a setting that only shortens the clients' wait, or NULL */
-};
-/* Returns the advice section, and fills in `listed`, which must be zeroed. */
-struct lines advice_lines(const struct explain *explain, const struct advice *advice,
-                          struct listed_fixes *listed);
-/* Adds the table of reruns to the explanation's document, unless nothing was rerun (reruns.c). */
-void print_reruns(const struct explain *explain, const struct advice *advice,
-                  const struct listed_fixes *listed);
-
 /* ---- internal to this folder ---- */
 
 /* Returns how many reruns the budget allows with `--runs seeds`, however long the run is. */
 uint64_t least_reruns(uint64_t seeds);
-/* Rates a fix by comparing runs of the same seeds with and without it (judge.c). */
-struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
-                            const struct fix *fix);
-/* Returns the score without the fix. If `after` measures the longest wait instead of the harm, so
- * does the result. */
-struct score comparable_baseline(const struct goal *goal, const struct score *before,
-                                 const struct score *after);
-/* Says whether luck could explain the gain of a fix, by a paired sign test at 2.5 %. */
-enum gain_evidence { EVIDENCE_TOO_FEW_RUNS, EVIDENCE_CHANCE, EVIDENCE_CONFIRMED };
-enum gain_evidence evidence_of(const struct fix_result *judgement);
 /* Returns true if the fix concerns the brokers, rather than the nodes that run Raft. */
 bool concerns_brokers(const struct scenario *scenario, const struct fix *fix);
-/* Runs a change of settings through each routine, and fills in fix->routines. Returns true if the
- * change adds a harm there (routine.c). */
-bool harms_routines(struct advice *advice, struct fix *fix);
-/* Compares up to three runs of a routine without and with a fix. */
-struct routine_cost compare_routine_runs(const struct score *before, const struct score *after,
-                                         uint32_t count);
-/* Returns the harms that a fix is not blamed for, if the run without it had `harms`. */
-uint32_t harms_not_new_after(uint32_t harms);
-/* Returns true if clearly more of the runs have a harm with a fix than without it. */
-bool is_more_frequent(enum harm_id id, uint64_t without, uint64_t with, uint64_t runs);
-/* Sorts `numbers` in place and returns their lower median, or 0 if there are none. */
-uint64_t lower_median(uint64_t *numbers, uint32_t count);
-/* For stable_sort: the order in which fixes are tried and listed. */
-int compare_fixes_by_rank(const void *one, const void *other);
-void add_necessary_cause(struct advice *advice, struct cause_removal removal);
-/* Finds the faults without which the harm disappears, and adds them to advice->necessary. Then
- * finds advice->sufficient. `run` is the unchanged run on the original seed, and `budget` is in
- * simulated events (necessary.c). */
-void find_necessary_faults(const struct explain *explain, struct advice *advice,
-                           const struct run *run, uint64_t budget);
+
+/* The pointer is valid until the row's next note (notes.c). */
+struct note *add_note(struct row *row, enum note_kind kind, const char *text);
+bool has_note(const struct row *row, enum note_kind kind);
+/* Returns true if the row removes the problem on this seed, and on three quarters of the others. */
+bool removes_problem(const struct advice *advice, const struct row *row);
+/* Adds the notes that the row's own runs show. `run` is the first row's run on this seed. */
+void note_results(const struct advice *advice, const struct run *run, struct row *row);
+/* Adds the notes that need further runs. */
+void note_further_checks(struct advice *advice, const struct run *run, struct row *row);
+/* Runs a change of settings through each routine, and notes its costs there (routine.c). */
+void note_routine_costs(struct advice *advice, struct row *row, const struct scenario *changed);
 
 #endif

@@ -49,37 +49,34 @@ const char *fix_price(const struct fix *fix)
                 fix->second && fix->second != fix->kind ? fix->second->price : NULL);
 }
 
-struct fix *fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
+struct fix pair_of_fixes(const struct fix *first, const struct fix *second)
 {
-    struct fix *pair = fix_add(pairs, first->kind);
     /* Describe a change to the cluster before an operation that moves its leader. But an "If"
      * comes first, because the gain needs both fixes. */
     bool swaps = first->assumes_plan != second->assumes_plan
                      ? second->assumes_plan
                      : first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
     const struct fix *const both[] = {swaps ? second : first, swaps ? first : second};
-    const char *does[countof(both)], *instructions[countof(both)];
-    for (size_t i = 0; i < countof(both); i++) {
-        instructions[i] =
-            JOIN(" ", fix_instruction(both[i]), IF(*both[i]->own, "(%s)", both[i]->own));
-        does[i] = JOIN(". ", instructions[i], fix_reason(both[i]));
-        pair->traits |= both[i]->traits;
-        pair->shortens |= both[i]->shortens;
-        pair->lengthens |= both[i]->lengthens;
-        pair->is_setting |= both[i]->is_setting;
-        pair->only_mitigates |= both[i]->only_mitigates;
+    const char *does[countof(both)];
+    for (size_t i = 0; i < countof(both); i++)
+        does[i] = JOIN(" ", fix_instruction(both[i]), IF(*both[i]->own, "(%s)", both[i]->own));
+    struct fix pair = {
+        first->kind,
+        second->kind,
+        .does = str("%s, and %c%s", does[0], tolower((unsigned char)*does[1]), does[1] + 1),
+        .own = JOIN(", ", both[0]->own, both[1]->own),
+        .effort = first->effort > second->effort ? first->effort : second->effort,
+        .traits = first->traits | second->traits,
+        .waited_ns = max_u64(first->waited_ns, second->waited_ns),
+        .shortens = first->shortens || second->shortens,
+        .is_setting = first->is_setting || second->is_setting};
+    variant_append_changes(&pair.variant, &first->variant);
+    variant_append_changes(&pair.variant, &second->variant);
+    if (first->late.sets.count || second->late.sets.count) {
+        variant_append_changes(&pair.late, first->late.sets.count ? &first->late : &first->variant);
+        variant_append_changes(&pair.late,
+                               second->late.sets.count ? &second->late : &second->variant);
     }
-    variant_append_changes(&pair->variant, &first->variant);
-    variant_append_changes(&pair->variant, &second->variant);
-    pair->second = second->kind;
-    pair->undone = first->undone;
-    pair->second_undone = second->undone;
-    pair->effort = first->effort > second->effort ? first->effort : second->effort;
-    pair->does =
-        str("%s. In addition, %c%s", does[0], tolower((unsigned char)*does[1]), does[1] + 1);
-    pair->both_instructions = str("%s, and %c%s", instructions[0],
-                                  tolower((unsigned char)*instructions[1]), instructions[1] + 1);
-    pair->condition = first->condition ? first->condition : second->condition;
     return pair;
 }
 

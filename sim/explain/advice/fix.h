@@ -11,8 +11,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/explain/trials/trial.h"
 
-/* How hard a fix is to apply, easiest first. Among fixes that leave the same harm, the easier one
- * is advised first. */
+/* How hard a fix is to apply, easiest first. Fixes are tried in this order. */
 enum effort {
     EFFORT_REPAIR,   /* fix a bug in the application that hosts Raft */
     EFFORT_DISKS,    /* better disks; ranked before settings, which only hide a bad disk */
@@ -67,54 +66,6 @@ struct fix_kind {
     const char *price; /* the drawback of the fix, or NULL if it is negligible */
 };
 
-#define HARMS_OF_OPEN_OUTAGE                                                                       \
-    (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved))
-
-/* How much of the problem remains with a fix. A missed limit is gone if the explained run meets it,
- * and so do most of the other runs that missed it. */
-enum level { LEVEL_GONE, LEVEL_LOWER, LEVEL_SAME };
-
-/* The result of comparing reruns with and without a fix. */
-struct fix_result {
-    enum level level;
-    enum harm_id left;  /* the most serious harm that most runs still have; HARM_COUNT: none */
-    enum harm_id added; /* the most serious harm that more runs have than before */
-    /* For a limit that is still missed: 1 + the tenths of the explained run's amount that remain.
-     * Otherwise 0. */
-    uint32_t remaining;
-    /* As many records count as lost, but they are intact on nodes that are down. */
-    bool keeps_data_offline;
-    bool adds_only_here; /* `added` is new in the explained run, but not more frequent in all */
-    bool single_voter;   /* the fix leaves the cluster with one voter */
-    /* On the original seed, the runs with and without the fix cannot be compared: one of the
-     * scenario's faults no longer fired with the fix, or a run gave no result. */
-    bool other_faults;
-    /* On the original seed, a fault misses the leader with the fix, so only other seeds count. */
-    bool other_roles;
-    /* `seeds` counts the reruns in which the problem occurred, with or without the fix. It leaves
-     * out the repeat of the original run, and reruns that skip forcing the first leader (see
-     * judge_fix). `better` counts those of the `seeds` reruns in which the fix helped. */
-    uint32_t seeds, better;
-    /* For the sign test: how many of those reruns had the harm itself without the fix, and how many
-     * had it on either side. Of the latter, the fix changed `wins` and `losses` by a tenth. */
-    uint32_t harmed, pairs, wins, losses;
-    /* the median over those reruns of the quantity to reduce, with the fix and without it */
-    uint64_t median, median_before;
-    struct reading median_reading, median_reading_before; /* the same for a missed limit */
-    uint64_t json_median, json_median_before;             /* the same of score.json_size */
-    uint64_t changes, changes_before; /* leader changes, summed over all trials */
-};
-
-/* The everyday operations that a change of settings must also get through. */
-enum routine { ROUTINE_ROLLING_RESTART, ROUTINE_CRASH, ROUTINE_COUNT };
-
-/* What a fix costs in such an operation. It is zero if the operation was not run. */
-struct routine_cost {
-    uint32_t harms; /* a bit per harm that occurs only with the fix */
-    uint64_t wait_before_ns,
-        wait_ns; /* medians of the entry of score.fault_waits_ns that grows most */
-};
-
 /* A candidate fix. It belongs to the string scope. */
 struct fix {
     const struct fix_kind *kind, *second; /* `second` is NULL unless this is a pair of fixes */
@@ -146,57 +97,12 @@ struct fix {
     bool lengthens;    /* the fix lengthens the election timeout */
     bool is_setting;   /* the fix changes the configuration and gives up no protection */
     bool ends_now;     /* an operator applies the fix after the harm has begun */
-    bool works;        /* the reruns show that the fix reduces the harm, whatever it costs */
-    bool helps;        /* the fix works, and will be advised */
-    bool unchecked;    /* the fix works, but a run that checks its cost gave no result */
-    bool undoes_cause; /* `condition` is named as a cause */
-    struct routine_cost routines[ROUTINE_COUNT];
-    /* why the fix makes the scenario worse across seeds, or NULL */
-    const char *loss;
-    const char *fatal_zone;   /* a zone whose failure the fix's layout does not survive, or NULL */
-    const char *misses;       /* an objective or check that the fix makes worse, or NULL */
-    bool misses_check;        /* `misses` names a check in "expect" */
-    struct strs still_misses; /* objectives that are missed with and without the fix */
-    bool misses_limit_elsewhere; /* another seed still misses the objective that is the subject */
-    struct strs breaks;          /* passed checks that the fix fails on their bad side */
-    struct fix_result judgement;
 };
 
 /* Returns true if two fixes are of one kind. Of a pair, only the first fix is compared. */
 static inline bool is_same_kind_of_fix(const struct fix *a, const struct fix *b)
 {
     return a->kind == b->kind && a->undone == b->undone;
-}
-
-static inline bool includes_kind(const struct fix *fix, const struct fix_kind *kind,
-                                 uint64_t undone)
-{
-    return (fix->kind == kind && fix->undone == undone) ||
-           (fix->second == kind && fix->second_undone == undone);
-}
-
-/* Like is_same_kind_of_fix, but compares both fixes of a pair. */
-static inline bool fixes_share_a_kind(const struct fix *a, const struct fix *b)
-{
-    return includes_kind(a, b->kind, b->undone) ||
-           (b->second && includes_kind(a, b->second, b->second_undone));
-}
-
-/* Returns true if the fix gets a number in the advice. */
-static inline bool is_advised(const struct fix *fix)
-{
-    return fix->helps && !(fix->traits & HINDSIGHT);
-}
-
-static inline bool adds_harm_to_routine(const struct fix *fix)
-{
-    return fix->routines[ROUTINE_ROLLING_RESTART].harms || fix->routines[ROUTINE_CRASH].harms;
-}
-
-/* Returns true if a wait at least doubles, and then exceeds a second. */
-static inline bool wait_doubles(uint64_t before_ns, uint64_t after_ns)
-{
-    return after_ns > NS_PER_S && after_ns >= 2 * before_ns;
 }
 
 /* An object of the scenario that holds settings, such as cluster.raft or an action's "set". */
@@ -235,9 +141,9 @@ const char *fix_instruction(const struct fix *fix);
 const char *fix_reason(const struct fix *fix);
 /* Returns the drawbacks of a fix or of both fixes of a pair, or "". */
 const char *fix_price(const struct fix *fix);
-/* Appends and returns a fix that combines two others. `second` must have been listed for the
- * scenario with `first` applied. */
-struct fix *fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
+/* Returns a fix that combines two others. `second` must have been listed for the scenario with
+ * `first` applied. */
+struct fix pair_of_fixes(const struct fix *first, const struct fix *second);
 
 /* Returns true if one fix would override a value that the other sets. */
 bool fixes_set_same_key(const struct fix *first, const struct fix *second);

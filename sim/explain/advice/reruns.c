@@ -1,230 +1,438 @@
-/* Prints the table of reruns: the scenario as written, without each fault that matters, and with
- * each change that the advice shows. Every row has the same measures, so none can be left out. */
+/* Prints the line of causes and the table of reruns, for a terminal, for a page, and as JSON. */
+#include <ctype.h>
 #include <string.h>
 
+#include "sim/base/object.h"
 #include "sim/explain/advice/advice.h"
+#include "sim/explain/cause.h"
+#include "sim/explain/trials/leave_out.h"
 #include "sim/scenario/epochs.h"
-#include "sim/show/grid.h"
+#include "sim/scenario/file_edits.h"
+#include "sim/scenario/system_settings.h"
+#include "sim/show/tally.h"
+#include "sim/study/needless/shorter.h"
 
-enum table_column { LABEL, SUBJECT, OTHER_SEEDS, WAIT, FAILED, LOST, COLUMNS };
+static const char *lower_case(const char *words)
+{
+    return str("%c%s", tolower((unsigned char)*words), words + 1);
+}
 
-struct table {
-    const struct explain *explain;
-    const struct advice *advice;
-    struct grid grid;
-    bool has_figure[COLUMNS]; /* some cell is neither zero nor a dash */
-    uint32_t most_seeds;      /* the first row has its median from the fix with this many seeds */
-    /* the labels of the rows whose run on this seed is unlike the others */
-    struct strs skip_fault, miss_leader, hide_outage;
-};
+/* Returns all --set values of the row's command. */
+static struct strs sets_of(const struct advice *advice, const struct row *row)
+{
+    struct trial_variant all = {0};
+    const struct trial_variant own = {
+        .sets = variant_command_sets(&row->fix.variant, &advice->scenario)};
+    variant_append_changes(&all, &advice->staging);
+    variant_append_changes(&all, &own);
+    return all.sets;
+}
+
+static const char *command_text(const struct explain *explain, struct strs sets)
+{
+    return JOIN(" ", page_seed_command(&explain->page, "run"), set_flags_text(sets));
+}
+
+/* ---- sentences ---- */
+
+/* Returns the line of causes, or "". */
+static const char *causes_text(const struct advice *advice)
+{
+    struct strs causes = {0}, enough = {0};
+    bool lesser_is_enough = false;
+    if (!advice->before)
+        return "";
+    for (size_t i = 0; i < advice->rows.count; i++) {
+        const struct row *row = advice->rows.items[i];
+        if (row->is_cause)
+            strs_add_once(&causes, row->fix.condition);
+        if (row->is_enough_alone)
+            strs_add(&enough, row->is_cause ? NULL : row->fix.condition);
+        lesser_is_enough |= row->is_enough_alone && row->is_cause;
+    }
+    if (!causes.count && goal_is_harmless(&advice->trials.goal))
+        return "";
+    const char *label = advice->trials.is_rare ? "Likely cause" : "Cause";
+    const char *named = IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"),
+                           strs_and(causes));
+    if (enough.count)
+        return SENTENCES(named, str("%s %s %senough alone%s.", str_capital(strs_and(enough)),
+                                    enough.count > 1 ? "are" : "is", IF(enough.count > 1, "each "),
+                                    IF(lesser_is_enough, ", too")));
+    if (advice->needs_no_fault)
+        return SENTENCES(named, "The problem also occurs without the faults.");
+    if (advice->needs_faults && !advice->untried)
+        return SENTENCES(named, "The problem needs several faults, but no particular one.");
+    return causes.count ? named : IF(advice->scenario.item_count, "The reruns show no single cause.");
+}
+
+/* Says what the cells hold, and how many runs they rest on. */
+static const char *legend_text(const struct advice *advice)
+{
+    uint32_t seeds = advice->before->tried - 1, with = count_other_problems(advice->before);
+    const char *beginning = IF(advice->staging.sets.count, "The reruns end after %s.",
+                               str_duration(advice->scenario.duration_ns));
+    const char *cells =
+        !seeds ? "No other seed ran."
+        : !with
+            ? str("None of %s has the problem.", str_counted(seeds, "other seed"))
+        : with == seeds
+            ? str("Cells: this seed/the median of %s.", str_counted(seeds, "other"))
+            : str("Cells: this seed/the median of the %u of %u others with the problem.", with,
+                  seeds);
+    return SENTENCES(cells,
+                     IF(advice->trials.is_rare, "The rows rest on only %s.",
+                        str_counted(with + 1, "run")),
+                     beginning);
+}
+
+/* Returns what follows the row's own text: its remedy or its notes. */
+static const char *notes_text(const struct explain *explain, const struct row *row)
+{
+    bool brief = is_brief(explain);
+    struct strs sentences = {0};
+    if (row->remedy && (row->is_cause || row->is_enough_alone))
+        strs_add(&sentences, str("Remedy: %s.", lower_case(row->remedy)));
+    if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone)
+        strs_add(&sentences, "Not a cause.");
+    if (!brief && row->kind == ROW_CHANGE && *fix_reason(&row->fix))
+        strs_add(&sentences, str("%s.", fix_reason(&row->fix)));
+    for (enum note_kind kind = 0; kind < NOTE_KIND_COUNT; kind++)
+        for (const struct note *note = row->notes; note < row->notes + row->note_count; note++)
+            if (note->kind == kind && (!brief || kind != NOTE_COST || row->fix.traits & LOSES_SERVER))
+                strs_add(&sentences, SENTENCES(note->text, brief ? NULL : note->detail));
+    return strs_join(sentences, " ");
+}
+
+/* Compares the run's rate of leader changes with the rate measured on the real cluster. The run
+ * explains the real changes only if the rates are similar. */
+static void compare_with_real_cluster(const struct run *run, struct lines *lines)
+{
+    const struct scenario *scenario = run->scenario;
+    if (!scenario->measured.leader_changes)
+        return;
+    const struct change_rates rates = results_of_run(run).rates;
+    uint64_t over_ns = scenario->measured.over_ns;
+    lines_add(lines, "measured",
+              str("The real cluster had %s%s, and this run had %s in %s. %s",
+                  str_counted(scenario->measured.leader_changes, "leader change"),
+                  IF(over_ns, " in %s", str_duration(over_ns)),
+                  str_count(rates.simulated.changes.hits), str_duration(run->duration_ns),
+                  rates_text(&rates)));
+}
+
+/* Says what the table lacks. */
+static void add_gaps(const struct explain *explain, const struct advice *advice,
+                     struct lines *lines)
+{
+    const char *preset = advice->scenario.preset;
+    struct strs unhelpful = {0};
+    if (advice->rows.items[advice->rows.count - 1]->kind != ROW_CHANGE && !advice->untried)
+        lines_add(lines, "none",
+                  SENTENCES("No change that raftsim tried clearly helps.",
+                            IF(!system_has_settings(preset), "%s has no configurable Raft settings.",
+                               preset)));
+    for (size_t i = 0; i < advice->unhelpful.count && !is_brief(explain); i++)
+        strs_add(&unhelpful, lower_case(advice->unhelpful.items[i]));
+    if (unhelpful.count)
+        lines_add(lines, "no help",
+                  str("Tried without a clear gain: %s.", strs_join(unhelpful, "; ")));
+    if (advice->untried) {
+        lines_add(lines, "not tried",
+                  str("raftsim skipped %s because the run is long.",
+                      str_counted(advice->untried, "rerun")));
+        lines_add_hint(lines, "Raise --runs to try more.");
+    }
+}
+
+/* Returns the remarks below the table. */
+static struct lines remarks(const struct explain *explain, const struct advice *advice)
+{
+    struct lines lines = {0};
+    warn_of_lost_entries(explain, &lines);
+    compare_with_real_cluster(explain->run, &lines);
+    if (advice->buggy)
+        lines_add(&lines, "the code",
+                  str("Fix %s first. raftsim tried no other settings, because they would only hide "
+                      "the bug.",
+                      advice->buggy));
+    if (advice->buggy || !advice->before)
+        return lines;
+    /* Even a long run can miss a delay that occurs once per week. */
+    const char *why =
+        goal_is_harmless(&advice->trials.goal) ? why_too_many_needless(&advice->scenario) : NULL;
+    if (why)
+        lines_add(&lines, "risk",
+                  str("Rare delays can depose a healthy leader. %s Remove these delays, for "
+                      "example with a dedicated disk, and do not shorten any timeout.",
+                      why));
+    add_gaps(explain, advice, &lines);
+    return lines;
+}
 
 /* ---- cells ---- */
 
-static const char *figure_text(const struct goal *goal, const struct reading *reading,
-                               uint64_t amount)
+static const char *figure_text(const struct goal *goal, const struct score *score,
+                               enum figure figure)
 {
-    if (goal->gauge == GAUGE_LIMIT)
-        return reading_text(&goal->limit, reading);
-    return amount_is_time(goal) ? str_span(amount) : str_count(amount);
-}
-
-static const char *at_least(bool is_lower_bound, const char *figure)
-{
-    return JOIN(" ", IF(is_lower_bound, "at least"), figure);
-}
-
-static const char *lost_text(const struct score *score)
-{
-    uint64_t offline = score->lost - score->destroyed;
-    return JOIN(" ", str_count(score->lost),
-                IF(offline, "(%s offline)", score->destroyed ? str_count(offline) : "all"));
-}
-
-static bool stopped_early(const struct score *score)
-{
-    return broke_safety_rule(score) || !score->decided;
-}
-
-static const char *subject_text(const struct goal *goal, const struct score *score)
-{
-    if (goal->gauge == GAUGE_LIMIT)
+    /* The length of a wait that never ends would only say how long the run waited. */
+    if (is_unended(score, figure))
+        return "no end";
+    bool is_rule = figure == FIGURE_MEASURE && goal->harm == HARM_safety;
+    const char *bound = IF(broke_safety_rule(score) && !is_rule, ">=");
+    if (figure == FIGURE_MEASURE && goal->gauge == GAUGE_LIMIT)
         return reading_text(&goal->limit, &score->reading);
-    if (goal->harm == HARM_data_lost)
-        return at_least(stopped_early(score), lost_text(score));
-    bool never_ended = amount_is_time(goal) && goal->harm != HARM_COUNT &&
-                       harm_at(goal->harm)->kind == HARM_STATE &&
-                       harms_have(score->harms, goal->harm);
-    /* All rows are measured like a run without the harm, so that they can be compared. */
-    const struct score alike = comparable_baseline(goal, score, &(struct score){0});
-    return at_least(never_ended || (stopped_early(score) && goal->harm != HARM_safety),
-                    figure_text(goal, NULL, problem_size_to_show(goal, &alike)));
+    return str("%s%s", bound,
+               figure_is_time(goal, figure) ? str_span(score->figures[figure])
+                                            : str_count(score->figures[figure]));
 }
 
-/* ---- rows ---- */
-
-static void add_row(struct table *table, const char *label, const struct score *score)
+/* Returns this seed's figure and the median, as in "54.4/54 s". */
+static const char *cell_text(const struct advice *advice, const struct row *row, enum figure figure)
 {
-    const struct goal *goal = &table->advice->trials.goal;
-    bool stopped = stopped_early(score);
-    GRID_ROW(&table->grid, label, subject_text(goal, score), "-",
-             at_least(stopped || ends_without_service(score), str_span(score->client_wait_ns)),
-             at_least(stopped, str_count(score->failed)), at_least(stopped, lost_text(score)));
-    table->has_figure[WAIT] |= score->client_wait_ns > 0;
-    table->has_figure[FAILED] |= score->failed > 0;
-    table->has_figure[LOST] |= score->lost > 0;
-    if (score->lacks_target)
-        strs_add(&table->skip_fault, label);
-    if (score->hides_outage && amount_is_time(goal) && goal->gauge != GAUGE_LIMIT)
-        strs_add(&table->hide_outage, label);
-}
-
-/* Returns true if the fix changes nothing but to remove this timeline entry's fault. */
-static bool only_removes(const struct advice *advice, const struct fix *fix, uint32_t item)
-{
-    const char *path = timeline_entry_path(&advice->scenario, &advice->scenario.items[item]);
-    const char *sets = strs_join(fix->variant.sets, " ");
-    return strcmp(sets, str("%s=null", path)) == 0 || strcmp(sets, str("%s.for=0s", path)) == 0;
-}
-
-static const struct fix *find_removal(const struct advice *advice, const struct fixes *fixes,
-                                      uint32_t item)
-{
-    for (size_t i = 0; i < fixes->count; i++)
-        if (only_removes(advice, &fixes->items[i], item))
-            return &fixes->items[i];
-    return NULL;
-}
-
-/* Names a timeline entry by the first of these that no other entry has: line, action and path. */
-static const char *without_label(const struct table *table, uint32_t item)
-{
-    const struct scenario *scenario = table->explain->run->scenario;
-    const struct item *entry = &scenario->items[item];
-    uint32_t same_line = 0, same_action = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        same_line += scenario->items[i].place.line == entry->place.line;
-        same_action += scenario->items[i].action == entry->action;
-    }
-    return str("without %s", same_line == 1     ? entry_place(table->explain, item)
-                             : same_action == 1 ? entry->action->name
-                                                : timeline_entry_path(scenario, entry));
-}
-
-/* Adds a row for each fault that the cause names, unless a listed fix will have that row. */
-static void add_rows_without_faults(struct table *table, const struct listed_fixes *listed)
-{
-    const struct advice *advice = table->advice;
-    for (uint32_t item = 0; item < advice->scenario.item_count; item++) {
-        const struct fix *prevention = find_removal(advice, &advice->preventions, item);
-        const struct score *score = prevention ? prevention->variant.scores : NULL;
-        for (size_t i = 0; !score && i < advice->removal_count; i++)
-            if (advice->removals[i].variant.without == item + 1)
-                score = advice->removals[i].variant.scores;
-        if (score && !find_removal(advice, &listed->numbered, item) &&
-            !find_removal(advice, &listed->trade_offs, item))
-            add_row(table, without_label(table, item), score);
-    }
-}
-
-static void add_row_with_fix(struct table *table, const char *name, const struct fix *fix)
-{
-    const struct advice *advice = table->advice;
     const struct goal *goal = &advice->trials.goal;
-    const struct fix_result *result = &fix->judgement;
-    const char *label = str("with %s", name);
-    for (uint32_t item = 0; item < advice->scenario.item_count; item++)
-        if (only_removes(advice, fix, item))
-            label = str("%s (%s)", without_label(table, item), name);
-    add_row(table, label, fix->variant.scores);
-    if (result->other_roles)
-        strs_add(&table->miss_leader, label);
-    if (!fix->works || !result->seeds)
-        return;
-    struct grid_row *rows = table->grid.rows;
-    rows[table->grid.count - 1].cells[OTHER_SEEDS].words =
-        figure_text(goal, &result->median_reading, result->median);
-    if (result->seeds > table->most_seeds)
-        rows[0].cells[OTHER_SEEDS].words =
-            figure_text(goal, &result->median_reading_before, result->median_before);
-    table->most_seeds = (uint32_t)max_u64(table->most_seeds, result->seeds);
-    table->has_figure[OTHER_SEEDS] = true;
+    const struct score *median = median_run(goal, advice->before, &row->fix.variant, figure);
+    const char *here = figure_text(goal, row->fix.variant.scores, figure);
+    if (!median || !count_other_problems(advice->before))
+        return here;
+    const char *there = figure_text(goal, median, figure);
+    const char *unit = strrchr(here, ' '), *other_unit = strrchr(there, ' ');
+    if (unit && other_unit && strcmp(unit, other_unit) == 0 && isdigit((unsigned char)unit[-1]))
+        here = str("%.*s", (int)(unit - here), here);
+    return str("%s/%s", here, there);
 }
 
-/* ---- the table ---- */
+/* The printed rows and columns. A column is left out if it is all zero, or repeats the first. */
+struct table {
+    const struct row **rows;
+    size_t row_count, column_count;
+    enum figure columns[COLUMN_COUNT];
+    const char *titles[COLUMN_COUNT];
+    size_t widths[COLUMN_COUNT]; /* of the cells */
+};
 
-/* Returns true if each figure in the column is the same as the subject's beside it. */
-static bool repeats_subject(const struct grid *grid, enum table_column column)
+static struct table table_of(const struct explain *explain, const struct advice *advice)
 {
-    for (const struct grid_row *row = grid->rows; row < grid->rows + grid->count; row++)
-        if (strcmp(row->cells[column].words, "-") != 0 &&
-            strcmp(row->cells[column].words, row->cells[SUBJECT].words) != 0)
-            return false;
-    return true;
-}
-
-static void note_rows(struct table *table, struct strs labels, const char *remark)
-{
-    grid_note(&table->grid, LABEL,
-              IF(labels.count, "%s, %s.", str_capital(strs_and(labels)), remark));
-}
-
-static void add_notes(struct table *table)
-{
-    const struct advice *advice = table->advice;
-    const struct trial_variant *before = &advice->before;
-    note_rows(table, table->skip_fault, "a fault finds no target, which would stop a normal run");
-    note_rows(table, table->miss_leader, "a fault misses the leader, so only other seeds count");
-    note_rows(table, table->hide_outage, "outages are judged by the old timeout");
-    if (advice->subject == ADVISED_CLIENT_ADDED)
-        grid_note(&table->grid, LABEL, "All rows have a client that raftsim added.");
-    else if (!table->grid.columns[OTHER_SEEDS].hidden &&
-             before->scores[before->tried - 1].clients > before->scores->clients)
-        grid_note(&table->grid, LABEL, "The other seeds have a client that raftsim added.");
-}
-
-void print_reruns(const struct explain *explain, const struct advice *advice,
-                  const struct listed_fixes *listed)
-{
-    static const char *const first_labels[] = {[ADVISED_ORIGINAL] = "as written",
-                                               [ADVISED_BEGINNING] = "its beginning",
-                                               [ADVISED_CLIENT_ADDED] = "with a client",
-                                               [ADVISED_FAULT_FREE] = "without faults"};
+    static const char *const titles[COLUMN_COUNT] = {NULL, "longest wait", "failed", "lost"};
     const struct goal *goal = &advice->trials.goal;
-    const struct fixes *trade_offs = &listed->trade_offs;
-    const struct fix *shorter = listed->shorter_wait;
-    if (!advice->before.tried || !advice->before.scores->decided)
-        return;
-    const char *subject = goal_quantity_name(goal);
+    struct table table = {0};
+    for (size_t i = 0; i < advice->rows.count; i++) {
+        if (!advice->rows.items[i]->is_shown && is_brief(explain))
+            continue;
+        table.rows = (const struct row **)str_scope_grow((void *)table.rows, table.row_count,
+                                                         sizeof(const struct row *));
+        table.rows[table.row_count++] = advice->rows.items[i];
+    }
+    for (enum figure figure = 0; figure < COLUMN_COUNT; figure++) {
+        bool differs = false, has_figure = false;
+        size_t width = 0;
+        for (size_t i = 0; i < table.row_count; i++) {
+            const char *cell = cell_text(advice, table.rows[i], figure);
+            differs |= strcmp(cell, cell_text(advice, table.rows[i], FIGURE_MEASURE)) != 0;
+            has_figure |= strpbrk(cell, "123456789n") != NULL;
+            width = max_u64(width, text_width(cell));
+        }
+        if (figure != FIGURE_MEASURE && !(differs && has_figure))
+            continue;
+        table.columns[table.column_count] = figure;
+        table.widths[table.column_count] = width;
+        table.titles[table.column_count++] = titles[figure];
+    }
+    table.titles[0] = goal_measure_name(goal);
     if (goal->gauge != GAUGE_LIMIT) /* a metric keeps its name */
-        subject = str("%s", translate_raft_terms(&advice->scenario, subject).text);
-    struct table table = {
-        explain, advice,
-        .grid = {
-            .indent = 2,
-            .headed = true,
-            .wraps_titles = true,
-            .columns = {{.title = "RERUNS"},
-                        {subject, .right = true},
-                        {"other seeds", .right = true},
-                        {"longest wait", .right = true},
-                        {"failed requests", .right = true},
-                        {goal->of_partitions ? "lost records" : "lost writes", .right = true}}}};
-    add_row(&table, first_labels[advice->subject], advice->before.scores);
-    if (!advice->is_ordinary_failover || !is_brief(explain))
-        add_rows_without_faults(&table, listed);
-    for (size_t i = 0; i < listed->numbered.count; i++)
-        add_row_with_fix(&table, str("fix %zu", i + 1), &listed->numbered.items[i]);
-    for (size_t i = 0; i < trade_offs->count; i++)
-        add_row_with_fix(&table, trade_offs->count > 1 ? str("trade-off %zu", i + 1) : "trade-off",
-                         &trade_offs->items[i]);
-    if (shorter)
-        add_row_with_fix(
-            &table, *shorter->own ? shorter->own : strs_join(shorter->variant.sets, " "), shorter);
-    if (table.grid.count == 1)
-        return;
-    for (enum table_column column = OTHER_SEEDS; column < COLUMNS; column++)
-        table.grid.columns[column].hidden =
-            !table.has_figure[column] || repeats_subject(&table.grid, column);
-    add_notes(&table);
-    doc_grid(explain->page.doc, &table.grid);
+        table.titles[0] = str("%s", translate_raft_terms(&advice->scenario, table.titles[0]).text);
+    return table;
+}
+
+/* ---- the terminal ---- */
+
+enum { ROW_INDENT = 2, NOTE_INDENT = 4, GAP = 2, TABLE_WIDTH_MAX = 80 };
+
+/* Returns a line's cells, right-aligned. The first title may reach into the space for labels. */
+static const char *aligned_cells(const struct table *table, const char *const *cells)
+{
+    const char *line = "";
+    for (size_t i = 0; i < table->column_count; i++) {
+        size_t width = max_u64(table->widths[i], i ? text_width(table->titles[i]) : 0);
+        line = str("%s%*s%*s", line, GAP, "", (int)width, cells[i]);
+    }
+    return line;
+}
+
+/* Prints as many of the words as fit before the cells, and returns the others. */
+static const char *print_beside_cells(struct doc *doc, const char *words, const char *cells)
+{
+    size_t page = min_u64(doc->columns, TABLE_WIDTH_MAX);
+    size_t start = page - min_u64(page, text_width(cells)), end = 0;
+    for (size_t at = 1; words[at - 1]; at++)
+        if ((!words[at] || words[at] == ' ') && doc_cursor(doc) + at <= start)
+            end = at;
+    doc_print(doc, "%.*s", (int)end, words);
+    doc_print(doc, "%*s%s\n", (int)(start - min_u64(start, doc_cursor(doc))), "", cells);
+    return words + end + (words[end] == ' ');
+}
+
+static void print_row(const struct explain *explain, const struct advice *advice,
+                      const struct table *table, const struct row *row)
+{
+    struct doc *doc = explain->page.doc;
+    const char *cells[COLUMN_COUNT], *notes = notes_text(explain, row);
+    const char *flags = set_flags_text(variant_command_sets(&row->fix.variant, &advice->scenario));
+    for (size_t i = 0; i < table->column_count; i++)
+        cells[i] = cell_text(advice, row, table->columns[i]);
+    doc_print(doc, "%*s", ROW_INDENT, "");
+    const char *rest = print_beside_cells(doc, row->text, aligned_cells(table, cells));
+    rest = SENTENCES(IF(*rest, "%s.", rest), notes);
+    /* The flags share a line with the words if both fit. */
+    if (NOTE_INDENT + text_width(rest) + GAP + text_width(flags) <= doc->columns && *flags) {
+        doc_print(doc, "%*s%s\n", NOTE_INDENT, "",
+                  JOIN("  ", rest, doc_painted(doc, PAINT_DIM, flags)));
+    } else {
+        DOC_SAY(doc, rest, .indent = NOTE_INDENT);
+        DOC_COMMAND(doc, flags, .indent = NOTE_INDENT, .paint = PAINT_DIM);
+    }
+}
+
+static void print_table(const struct explain *explain, const struct advice *advice,
+                        const struct table *table)
+{
+    struct doc *doc = explain->page.doc;
+    doc_print(doc, "\n%s", doc_painted(doc, PAINT_TITLE, "RERUNS"));
+    print_beside_cells(doc, "", aligned_cells(table, table->titles));
+    for (size_t i = 0; i < table->row_count; i++)
+        print_row(explain, advice, table, table->rows[i]);
+    DOC_SAY(doc, legend_text(advice), .indent = ROW_INDENT);
+    DOC_COMMAND(doc, command_text(explain, advice->staging.sets),
+                .label = "  Add a row's flags to: ");
+}
+
+/* ---- a page, such as the playground's ---- */
+
+static cJSON *page_row(const struct explain *explain, const struct advice *advice,
+                       const struct table *table, const struct row *row)
+{
+    const struct strs sets = sets_of(advice, row);
+    const struct settings settings = {(uint32_t)sets.count, sets.items};
+    cJSON *edits = row->kind == ROW_AS_WRITTEN || explain->page.report->settings->count
+                       ? NULL
+                       : settings_as_edits(explain->page.scenario->file, &settings);
+    cJSON *cells = cJSON_CreateArray();
+    ADD_ITEM(cells,
+             OBJECT(KEY("text", row->text), KEY("below", doc_json_words(notes_text(explain, row))),
+                    KEY_IF(edits, "edits", edits)));
+    for (size_t i = 0; i < table->column_count; i++)
+        ADD_ITEM(cells, OBJECT(KEY("text", cell_text(advice, row, table->columns[i]))));
+    return cells;
+}
+
+static void add_page_table(const struct explain *explain, const struct advice *advice,
+                           const struct table *table)
+{
+    struct doc *doc = explain->page.doc;
+    cJSON *rows = cJSON_CreateArray(), *titles = cJSON_CreateArray();
+    ADD_ITEM(titles, OBJECT(KEY("text", "")));
+    for (size_t i = 0; i < table->column_count; i++)
+        ADD_ITEM(titles, OBJECT(KEY("text", table->titles[i])));
+    ADD_ITEM(rows, titles);
+    for (size_t i = 0; i < table->row_count; i++)
+        ADD_ITEM(rows, page_row(explain, advice, table, table->rows[i]));
+    ADD_KEYS(doc_json_add_item(doc), KEY("rows", rows));
+    DOC_SAY(doc, legend_text(advice));
+}
+
+void print_reruns(const struct explain *explain, const struct advice *advice)
+{
+    struct doc *doc = explain->page.doc;
+    const struct table table = advice->before ? table_of(explain, advice) : (struct table){0};
+    const struct lines lines = remarks(explain, advice);
+    bool is_obvious = is_brief(explain) && goal_is_harmless(&advice->trials.goal);
+    const char *causes = is_obvious ? "" : causes_text(advice);
+    if (doc->format == DOC_JSON && (*causes || table.row_count > 1 || lines.count))
+        DOC_SECTION(doc, "RERUNS");
+    DOC_SAY(doc, causes, .gap = true);
+    if (table.row_count > 1)
+        (doc->format == DOC_JSON ? add_page_table : print_table)(explain, advice, &table);
+    else if (lines.count && doc->format == DOC_TEXT)
+        doc_print(doc, "\n");
+    lines_print(&explain->page, lines);
+}
+
+/* ---- JSON ---- */
+
+static const char *const figure_keys[COLUMN_COUNT] = {"measure", "wait_ms", "failed", "lost"};
+
+static cJSON *tree_of_figure(const struct goal *goal, const struct score *score, enum figure figure)
+{
+    const struct value *value = &score->reading.value;
+    if (figure == FIGURE_MEASURE && goal->gauge == GAUGE_LIMIT)
+        return value->known ? tree_of_number(value->number) : cJSON_CreateNull();
+    return figure_is_time(goal, figure) ? tree_of_ms(score->figures[figure])
+                                        : tree_of_count(score->figures[figure]);
+}
+
+/* Returns the row's figures on this seed, or else their medians. */
+static cJSON *tree_of_figures(const struct advice *advice, const struct row *row, bool medians)
+{
+    const struct goal *goal = &advice->trials.goal;
+    const struct score *here = row->fix.variant.scores;
+    struct strs unended = {0};
+    if (medians && !median_run(goal, advice->before, &row->fix.variant, FIGURE_MEASURE))
+        return cJSON_CreateNull();
+    cJSON *tree = cJSON_CreateObject();
+    for (enum figure figure = 0; figure < COLUMN_COUNT; figure++) {
+        const struct score *score =
+            medians ? median_run(goal, advice->before, &row->fix.variant, figure) : here;
+        ADD_KEYS(tree, KEY(figure_keys[figure], tree_of_figure(goal, score, figure)));
+        if (is_unended(score, figure))
+            strs_add(&unended, figure_keys[figure]);
+    }
+    return ADD_KEYS(tree, KEY("unended", unended),
+                    KEY_IF(!medians, "failed_at_start", here->failed_at_start),
+                    KEY_IF(!medians, "stopped_early", broke_safety_rule(here)));
+}
+
+static cJSON *tree_of_row(const struct explain *explain, const struct advice *advice,
+                          const struct row *row)
+{
+    static const char *const kinds[] = {"as-written", "without", "change"};
+    static const char *const note_kinds[NOTE_KIND_COUNT] = {
+        "risk", "hides", "adds", "worse", "misses", "remains", "routine", "late", "faults", "cost"};
+    const struct strs sets = sets_of(advice, row);
+    cJSON *notes = cJSON_CreateArray();
+    for (const struct note *note = row->notes; note < row->notes + row->note_count; note++)
+        ADD_ITEM(notes, OBJECT(KEY("kind", note_kinds[note->kind]),
+                               KEY("text", SENTENCES(note->text, note->detail))));
+    return OBJECT(
+        KEY("kind", kinds[row->kind]), KEY("text", row->text),
+        KEY("entry", row->entry ? timeline_entry_path(&advice->scenario, row->entry) : NULL),
+        KEY("set", sets), KEY("command", command_text(explain, sets)),
+        KEY("own_names", *row->fix.own ? row->fix.own : NULL),
+        KEY("is_pair", (bool)(row->fix.second != NULL)), KEY("remedy", row->remedy),
+        KEY("cause", row->is_cause || row->is_enough_alone ? row->fix.condition : NULL),
+        KEY("is_cause", row->is_cause), KEY("enough_alone", row->is_enough_alone),
+        KEY("removes_problem", removes_problem(advice, row)), KEY("shown", row->is_shown),
+        KEY("notes", notes), KEY("this_seed", tree_of_figures(advice, row, false)),
+        KEY("median", tree_of_figures(advice, row, true)));
+}
+
+static cJSON *tree_of_reruns(const struct explain *explain, const struct advice *advice)
+{
+    const struct goal *goal = &advice->trials.goal;
+    cJSON *rows = cJSON_CreateArray();
+    for (size_t i = 0; i < advice->rows.count; i++)
+        ADD_ITEM(rows, tree_of_row(explain, advice, advice->rows.items[i]));
+    return OBJECT(KEY("measure", goal_measure_name(goal)),
+                  KEY("metric", goal->limit.check ? goal->limit.check->text : NULL),
+                  KEY("is_time", figure_is_time(goal, FIGURE_MEASURE)),
+                  KEY("seeds", advice->before->tried - 1),
+                  KEY("seeds_with_problem", count_other_problems(advice->before)),
+                  KEY("untried", advice->untried), KEY("rows", rows));
+}
+
+void add_reruns_json(const struct explain *explain, const struct advice *advice, cJSON *tree)
+{
+    const char *causes = causes_text(advice);
+    ADD_KEYS(tree, KEY("cause", *causes ? causes : NULL),
+             KEY("reruns", advice->before ? tree_of_reruns(explain, advice) : cJSON_CreateNull()),
+             KEY("advice_words", lines_to_json(remarks(explain, advice))));
 }

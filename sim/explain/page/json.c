@@ -1,4 +1,4 @@
-/* The same facts for programs: raftsim-explain/1. */
+/* The same facts for programs: raftsim-explain/2. */
 
 #include "sim/explain/advice/advice.h"
 #include "sim/explain/campaign.h"
@@ -95,66 +95,6 @@ static void add_episodes(const struct explain *explain, cJSON *tree)
         cJSON_AddItemToArray(episodes, tree_of_episode(explain, i));
 }
 
-static const char *harm_name_or_null(enum harm_id id)
-{
-    return id == HARM_COUNT ? NULL : harm_at(id)->name;
-}
-
-/* NAME_ms and NAME_count, of which one is null. */
-static cJSON *amount_keys(const char *name, const struct goal *goal, uint64_t amount)
-{
-    return OBJECT(KEY_OR_NULL(amount_is_time(goal), str("%s_ms", name), value_ms(amount).number),
-                  KEY_OR_NULL(!amount_is_time(goal), str("%s_count", name), (double)amount));
-}
-
-/* The figure by which causes and fixes are judged: in ms, or else a count or a share. */
-static cJSON *tree_of_figure(const struct goal *goal, const struct reading *reading, uint64_t size)
-{
-    if (goal->gauge == GAUGE_LIMIT)
-        return reading->value.known ? tree_of_number(reading->value.number) : cJSON_CreateNull();
-    return amount_is_time(goal) ? tree_of_ms(size) : tree_of_count(size);
-}
-
-/* Compares the explained run with and without a change, by the subject's measure. */
-static cJSON *tree_of_effect(const struct advice *advice, const struct score *after)
-{
-    const struct goal *goal = &advice->trials.goal;
-    const struct score before = comparable_baseline(goal, advice->before.scores, after);
-    return OBJECT(
-        KEY("value", tree_of_figure(goal, &after->reading, problem_size_to_show(goal, after))),
-        KEY("value_before",
-            tree_of_figure(goal, &before.reading, problem_size_to_show(goal, &before))),
-        KEY_IF(goal->gauge == GAUGE_LIMIT, "at_least", after->reading.at_least),
-        KEY_IF(goal->gauge == GAUGE_LIMIT, "meets", after->reading.meets),
-        KEY_IF(goal->harm == HARM_data_lost, "destroyed", after->destroyed),
-        KEY_IF(goal->harm == HARM_data_lost, "destroyed_before", before.destroyed));
-}
-
-static cJSON *tree_of_fix_effect(const struct advice *advice, const struct fix *fix)
-{
-    const struct goal *goal = &advice->trials.goal;
-    const struct fix_result *result = &fix->judgement;
-    bool has_medians = fix->helps && result->seeds;
-    return ADD_KEYS(
-        tree_of_effect(advice, fix->variant.scores),
-        KEY_IF(has_medians, "median",
-               tree_of_figure(goal, &result->median_reading, result->median)),
-        KEY_IF(has_medians, "median_before",
-               tree_of_figure(goal, &result->median_reading_before, result->median_before)));
-}
-
-static cJSON *tree_of_causes(const struct advice *advice)
-{
-    cJSON *list = cJSON_CreateArray();
-    for (size_t i = 0; i < advice->removal_count; i++) {
-        const struct cause_removal *cause = &advice->removals[i];
-        ADD_ITEM(list, OBJECT(KEY("text", cause->name), KEY("entry", cause->entry),
-                              KEY("set", cause->variant.sets),
-                              KEY("subject", tree_of_effect(advice, cause->variant.scores))));
-    }
-    return list;
-}
-
 static cJSON *tree_of_subject(const struct explain *explain)
 {
     static const char *const kinds[] = {[SUBJECT_OBJECTIVE] = "objective",
@@ -175,76 +115,6 @@ static cJSON *tree_of_subject(const struct explain *explain)
         KEY_OR_NULL(part->kind != PART_NONE, "to_ms", tree_of_ms(part->time.to_ns)),
         KEY_OR_NULL(part->client, "client", part->client),
         KEY_OR_NULL(part->partition, "partition", partition_name_of(explain, part->partition - 1)));
-}
-
-static cJSON *routine_json(const struct routine_cost *cost)
-{
-    if (!cost->harms && !cost->wait_ns)
-        return cJSON_CreateNull();
-    return OBJECT(
-        KEY("adds", cost->harms ? harm_at(harms_first_in_table(cost->harms))->name : NULL),
-        KEY("wait_ms", tree_of_ms(cost->wait_ns)),
-        KEY_OR_NULL(cost->wait_before_ns, "wait_before_ms", value_ms(cost->wait_before_ns).number));
-}
-
-static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
-{
-    static const char *const groups[FIX_GROUP_COUNT] = {"end-now", "survive", "remove-cause"};
-    const struct score *after = fix->variant.scores, *before = advice->before.scores;
-    const struct fix_result *judgement = &fix->judgement;
-    const struct goal *goal = &advice->trials.worst_harm;
-    cJSON *tree = OBJECT(
-        KEY("set", fix->variant.sets), KEY("own_names", or_null(fix->own)),
-        KEY("helps", fix->helps), KEY("actionable", (bool)!(fix->traits & HINDSIGHT)),
-        KEY("subject", tree_of_fix_effect(advice, fix)), KEY("setting", fix->is_setting),
-        KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
-        KEY("does", fix->does), KEY("price", or_null(fix_price(fix))),
-        KEY("leaves", harm_name_or_null(judgement->left)),
-        KEY("adds", harm_name_or_null(judgement->added)), KEY("worse", fix->loss),
-        KEY_IF(fix->fatal_zone, "fatal_zone", fix->fatal_zone),
-        KEY_IF(fix->misses, "misses", fix->misses),
-        KEYS_OF(amount_keys("without", goal, after->json_size)),
-        KEYS_OF(amount_keys("without_before", goal, before->json_size)), KEY("terms", after->terms),
-        KEY("terms_before", before->terms), KEY("group", groups[fix_group_of(fix)]),
-        KEY("rolling_restart", routine_json(&fix->routines[ROUTINE_ROLLING_RESTART])),
-        KEY("one_crash", routine_json(&fix->routines[ROUTINE_CRASH])));
-    if (!fix->helps)
-        return tree;
-    return ADD_KEYS(tree, KEY("seeds", judgement->seeds), KEY("seeds_better", judgement->better),
-                    KEYS_OF(amount_keys("median", goal, judgement->json_median)),
-                    KEYS_OF(amount_keys("median_before", goal, judgement->json_median_before)),
-                    KEY("confirmed", (bool)(evidence_of(judgement) == EVIDENCE_CONFIRMED)));
-}
-
-static cJSON *tree_of_preventions(const struct advice *advice)
-{
-    const struct goal *goal = &advice->trials.worst_harm;
-    cJSON *list = cJSON_CreateArray();
-    for (size_t i = 0; i < advice->preventions.count; i++) {
-        const struct fix *fix = &advice->preventions.items[i];
-        cJSON_AddItemToArray(
-            list,
-            OBJECT(KEY("set", fix->variant.sets), KEY("does", fix->does),
-                   KEY("subject", tree_of_effect(advice, fix->variant.scores)),
-                   KEYS_OF(amount_keys("without", goal, fix->variant.scores->json_size)),
-                   KEYS_OF(amount_keys("without_before", goal, advice->before.scores->json_size))));
-    }
-    return list;
-}
-
-static void add_advice(const struct explain *explain, const struct advice *advice, cJSON *tree)
-{
-    struct listed_fixes listed = {0};
-    cJSON *list = cJSON_CreateArray();
-    for (size_t i = 0; i < advice->fixes.count; i++)
-        cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
-    ADD_KEYS(tree, KEY("cause", or_null(necessary_causes_text(advice))),
-             KEY("necessary", advice->necessary), KEY("causes", tree_of_causes(advice)),
-             KEY("also_enough", advice->also_enough), KEY("ordinary", advice->is_ordinary_failover),
-             KEY("advice_about", advice->staging.sets), KEY("advice", list),
-             KEY("sufficient", advice->sufficient), KEY("preventions", tree_of_preventions(advice)),
-             KEY("advice_words", lines_to_json(advice_lines(explain, advice, &listed))),
-             KEY("objective_seeds", advice->objective_seeds));
 }
 
 static void add_instant(struct explain *explain, struct watch *watch, cJSON *tree)
@@ -332,7 +202,7 @@ void explain_json(const struct report *report, struct watch *watch,
     complete.verbose = true;
     struct explain explain = explain_of(report, watch, &complete);
     cJSON *tree =
-        OBJECT(KEY("schema", "raftsim-explain/1"),
+        OBJECT(KEY("schema", "raftsim-explain/2"),
                KEY("scenario", report->run->scenario->given_name), KEY("seed", report->run->seed));
     notes_add_json(tree, report->run->scenario);
     action_notes_add_json(tree, report->run);
@@ -350,7 +220,7 @@ void explain_json(const struct report *report, struct watch *watch,
             KEY_IF(nodes.count, "end_state_kind", end_kind_name(end_kind_of(&watch->standstill))));
         struct advice advice;
         advice_find(&explain, &advice);
-        add_advice(&explain, &advice, tree);
+        add_reruns_json(&explain, &advice, tree);
         if (options->verbose)
             explain_add_page_json(explain, &advice, tree);
         advice_close(&advice);

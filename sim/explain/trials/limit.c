@@ -37,9 +37,9 @@ struct missed_limit missed_limit_of(const struct run *run, const struct subject 
         .of_failovers = metric_is_of_failovers(&ref),
         .is_clients_wait =
             !subject->check->window && strcmp(ref.metric->name, "client.wait_ms") == 0,
-        .is_share_of_requests = strcmp(ref.metric->name, "client.failed_share") == 0,
-        .is_share_of_time = !subject->check->window &&
-                            metric_list_contains("availability leaderless_share", ref.metric->name),
+        .is_share = !subject->check->window &&
+                    metric_list_contains("client.failed_share availability leaderless_share",
+                                         ref.metric->name),
         .endless = ENDLESS_TIMES * fmax(most, fmax(subject->value.number, bound->number))};
 }
 

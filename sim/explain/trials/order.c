@@ -40,7 +40,11 @@ struct lines reordering_warning_lines(const struct explain *explain)
             str("In this scenario, messages can overtake a delayed message. Over TCP they would "
                 "queue behind it, and the cluster would lose its leader %s times instead of %s.",
                 str_count(fifo.scores->losses), str_count(before.losses)));
-        add_rerun_command_line(explain, &(struct trial_variant){0}, &fifo, &lines);
+        struct labelled_line *line = lines_add(
+            &lines, "",
+            JOIN(" ", page_seed_command(&explain->page, "run"), set_flags_text(fifo.sets)));
+        line->command = true;
+        line->sets = fifo.sets;
     }
     return lines;
 }

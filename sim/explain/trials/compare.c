@@ -1,0 +1,131 @@
+/* Compares two variants of a scenario seed by seed.
+ *
+ * A comparison takes all seeds that both have run, not only those on which the first has the
+ * problem. Any change draws other random numbers, and would seem to cure a rare problem. */
+#include "sim/base/statistics.h"
+#include "sim/explain/trials/trial.h"
+
+struct paired {
+    uint32_t wins, losses; /* the seeds on which the figure noticeably falls, and rises */
+    double before, after;  /* the figure's totals */
+    bool wins_here;        /* it falls in the first trial */
+};
+
+uint64_t amount_of(const struct goal *goal, const struct score *score, enum figure figure)
+{
+    return is_unended(score, figure) ? goal->endless_ns : score->figures[figure];
+}
+
+/* Returns false if the two runs' figures differ for a reason that says nothing about the change. */
+static bool are_comparable(const struct goal *goal, const struct score *a, const struct score *b,
+                           enum figure figure)
+{
+    bool is_of_goal = figure == FIGURE_MEASURE || figure == FIGURE_PROBLEM;
+    /* A longer timeout may put off the first election until a fault has begun. */
+    if (!a->decided || !b->decided || b->early_faults > a->early_faults)
+        return false;
+    if (broke_safety_rule(a) || broke_safety_rule(b))
+        return is_of_goal && goal->harm == HARM_safety;
+    if (figure == FIGURE_FAILOVER)
+        return a->figures[figure] && b->figures[figure];
+    /* Requests fail for as long as a run waits for an outage to end. */
+    if (figure == FIGURE_FAILED)
+        return !is_unended(b, FIGURE_WAIT);
+    /* A longer run dilutes a share, so its failed requests must fall too. */
+    return !(is_of_goal && goal->limit.is_share && b->duration_ns > a->duration_ns) ||
+           falls_by_a_tenth(a->figures[FIGURE_FAILED], b->figures[FIGURE_FAILED]) ||
+           falls_by_a_tenth(a->figures[FIGURE_WAIT], b->figures[FIGURE_WAIT]);
+}
+
+static bool falls_noticeably(enum figure figure, uint64_t before, uint64_t after)
+{
+    static const uint64_t least[FIGURE_COUNT] = {
+        [FIGURE_WAIT] = NS_PER_S / 4, [FIGURE_FAILED] = 3, [FIGURE_FAILOVER] = NS_PER_S / 10};
+    return falls_by_a_tenth(before, after) && before - after >= least[figure];
+}
+
+static struct paired pair_up(const struct goal *goal, const struct trial_variant *before,
+                             const struct trial_variant *after, enum figure figure)
+{
+    struct paired paired = {0};
+    for (uint32_t i = 0; i < before->tried && i < after->tried; i++) {
+        if (!are_comparable(goal, &before->scores[i], &after->scores[i], figure))
+            continue;
+        uint64_t was = amount_of(goal, &before->scores[i], figure);
+        uint64_t is = amount_of(goal, &after->scores[i], figure);
+        paired.wins += falls_noticeably(figure, was, is);
+        paired.losses += falls_noticeably(figure, is, was);
+        paired.wins_here |= i == 0 && paired.wins;
+        paired.before += (double)was;
+        paired.after += (double)is;
+    }
+    return paired;
+}
+
+bool clearly_cuts(const struct trials *trials, const struct trial_variant *before,
+                  const struct trial_variant *after, enum figure figure)
+{
+    const double tail = 0.025;
+    const struct paired paired = pair_up(&trials->goal, before, after, figure);
+    /* A tiny gain can move a run across a limit, so half of the runs must lose the problem. */
+    if (paired.after > paired.before * (figure == FIGURE_PROBLEM ? 0.5 : 0.75))
+        return false;
+    if (sign_test_rejects(paired.losses, paired.wins, tail))
+        return true;
+    /* With too few runs for that test, this seed decides, unless the others contradict it. */
+    return trials->is_rare && paired.wins + paired.losses < PROBLEM_RUNS_WANTED && paired.wins_here &&
+           paired.wins > 3 * paired.losses;
+}
+
+bool cuts_problem(const struct trials *trials, const struct trial_variant *before,
+                  const struct trial_variant *after)
+{
+    return clearly_cuts(trials, before, after, FIGURE_MEASURE) ||
+           clearly_cuts(trials, before, after, FIGURE_PROBLEM);
+}
+
+bool clearly_helps(const struct trials *trials, const struct trial_variant *before,
+                   const struct trial_variant *after)
+{
+    for (enum figure figure = 0; figure <= FIGURE_PROBLEM; figure++)
+        if (clearly_cuts(trials, before, after, figure))
+            return true;
+    return false;
+}
+
+bool may_help(const struct trials *trials, const struct trial_variant *before,
+              const struct trial_variant *after)
+{
+    for (enum figure figure = 0; figure <= FIGURE_PROBLEM; figure++) {
+        const struct paired paired = pair_up(&trials->goal, before, after, figure);
+        if (paired.wins > paired.losses && paired.after <= paired.before * 0.85)
+            return true;
+    }
+    return false;
+}
+
+uint32_t count_other_problems(const struct trial_variant *variant)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 1; i < variant->tried; i++)
+        count += has_problem(&variant->scores[i]);
+    return count;
+}
+
+const struct score *median_run(const struct goal *goal, const struct trial_variant *baseline,
+                               const struct trial_variant *variant, enum figure figure)
+{
+    struct ranked_run {
+        uint64_t amount; /* first, for compare_numbers */
+        const struct score *score;
+    } runs[TRIALS_MAX];
+    uint32_t count = 0;
+    must(variant->tried <= TRIALS_MAX);
+    for (uint32_t i = 1; i < baseline->tried && i < variant->tried; i++) {
+        const struct score *score = &variant->scores[i];
+        if (score->decided && (has_problem(score) || has_problem(&baseline->scores[i])))
+            runs[count++] = (struct ranked_run){amount_of(goal, score, figure), score};
+    }
+    stable_sort(runs, count, sizeof *runs, compare_numbers);
+    return count ? runs[count / 2].score : NULL;
+}
