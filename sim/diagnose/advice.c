@@ -13,9 +13,9 @@ struct simulation {
     uint64_t before_ns, after_ns; /* the median time without a leader */
     uint32_t seeds;               /* 0 if nothing could run */
     bool helps;                   /* the change would be a row of `raftsim explain` */
-    const char *setting;   /* the change, in the real system's configuration syntax */
-    struct strs overrides; /* the change, as PATH=VALUE */
-    uint64_t election_ns;  /* the election timeout after the change */
+    const char *setting;          /* the change, in the real system's configuration syntax */
+    struct strs overrides;        /* the change, as PATH=VALUE */
+    uint64_t election_ns;         /* the election timeout after the change */
 };
 
 /* The inputs of all advice, and the settings that were advised so far. */
@@ -128,8 +128,7 @@ static struct simulation simulate_fix(const struct adviser *adviser, enum lost_c
 static const char *simulated_outage_times(const struct simulation *simulation)
 {
     return str("the cluster had no working leader for %s instead of %s (median of %s).",
-               str_span(simulation->after_ns),
-               str_span(simulation->before_ns),
+               str_span(simulation->after_ns), str_span(simulation->before_ns),
                str_counted(simulation->seeds, "run"));
 }
 
@@ -165,10 +164,9 @@ static const char *timeout_advice(struct adviser *adviser, enum lost_cause cause
         simulation.election_ns > adviser->timeout.election_ns)
         adviser->timeout = simulation;
     return IF(simulation.seeds && *simulation.setting, "%s In a simulation with %s, %s",
-              simulation.helps
-                  ? "A longer timeout helps, but crashes take longer to detect."
-                  : "A longer timeout does not help, because clients keep waiting "
-                    "for the stalled leader.",
+              simulation.helps ? "A longer timeout helps, but crashes take longer to detect."
+                               : "A longer timeout does not help, because clients keep waiting "
+                                 "for the stalled leader.",
               simulation.setting, simulated_outage_times(&simulation));
 }
 

@@ -25,10 +25,7 @@ static const char *shown_label(const char *label)
 {
     static const struct {
         const char *label, *shown;
-    } names[] = {{"so", "summary"},
-                 {"on the way", "messages"},
-                 {"nobody", "replicas"},
-                 {"ordinary", "impact"}};
+    } names[] = {{"so", "summary"}, {"on the way", "messages"}, {"nobody", "replicas"}};
     for (size_t i = 0; i < countof(names); i++)
         if (strcmp(label, names[i].label) == 0)
             return names[i].shown;
@@ -51,15 +48,13 @@ void lines_print(const struct page *page, struct lines lines)
     for (uint32_t i = 0; i < lines.count; i++) {
         const struct labelled_line *line = &lines.items[i];
         const char *label = str("  %s", shown_label(line->label));
-        bool is_number = *line->label && !line->label[strspn(line->label, "0123456789")];
         const char *hint = page->doc->format == DOC_TEXT ? line->hint : NULL;
         if (line->command)
             print_command(page, line);
         else if (line->heading)
             DOC_SAY(page->doc, line->text, .indent = 2);
         else
-            DOC_SAY(page->doc, SENTENCES(line->text, hint), .label = label,
-                    .indent = is_number ? COMMAND_COLUMN : TEXT_COLUMN);
+            DOC_SAY(page->doc, SENTENCES(line->text, hint), .label = label, .indent = TEXT_COLUMN);
     }
 }
 

@@ -10,7 +10,7 @@ struct labelled_line {
     const char *label;
     const char *text;
     uint64_t at_ns; /* only for a row of a timeline */
-    bool heading;   /* the text is the title of the numbered lines below it */
+    bool heading;   /* the text is the title of the lines below it */
     bool command; /* the text is a shell command, so it is wrapped in a way that a shell accepts */
     struct strs sets; /* the command's overrides, which JSON shows as edits of the file */
     const char *hint; /* a last sentence that only a terminal shows, or NULL */

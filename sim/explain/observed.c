@@ -33,8 +33,6 @@ static void track_actions_and_voter_count(void *state, const struct cluster_stat
         bool fired = record->kind == RECORD_ACTION_BEGIN;
         if (entry->skip)
             return;
-        if (!fired && record->at_ns <= cluster->scenario->duration_ns)
-            seen->skipped_entries |= entry_bit(record->index);
         if (!entry->at_given || is_setup_entry(entry))
             return;
         seen->fired += fired;

@@ -20,6 +20,7 @@ enum note_kind {
     NOTE_ROUTINE, /* a finding in a rolling restart, a crash or the loss of a zone */
     NOTE_LATE,    /* a finding in a late reaction */
     NOTE_FAULTS,  /* the faults do not hit as they did without the change */
+    NOTE_SEED,    /* the gain is clear only on this seed */
     NOTE_COST,    /* the catalogue's sentence, which does not affect the order of rows */
     NOTE_KIND_COUNT
 };
@@ -70,7 +71,6 @@ struct advice {
     const char *buggy;
     struct trial_variant routines[ROUTINE_COUNT]; /* the latest runs of each without a change */
     uint32_t untried;    /* the faults and changes that the budget left untested */
-    bool needs_faults;   /* no single fault is a cause, but all of them together are */
     bool needs_no_fault; /* the problem also occurs without the faults */
 };
 

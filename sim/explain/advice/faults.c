@@ -1,18 +1,15 @@
-/* Proposes fixes that remove faults and permanent conditions: better disks, CPUs, clocks and links.
- * Each fix removes every fault of its kind, not only those on this run's leader, because other
- * seeds elect other leaders. */
+/* Names the remedy for each kind of fault, and proposes to remove standing conditions: slow disks,
+ * CPUs and links, and clocks that drift. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/fix.h"
-#include "sim/explain/trials/leave_out.h"
 #include "sim/scenario/system_tools.h"
 
 /* etcd's documentation asks for syncs within 10 ms. */
 #define FAST_WRITE_NS (10 * NS_PER_MS)
 #define FAST_STEP_NS (NS_PER_MS / 10)
-#define FIX_DIALS "Fix the network, including firewalls and DNS"
 
 /* The kinds of infrastructure that a fault can affect. */
 enum part {
@@ -34,23 +31,19 @@ static const struct fix_kind kinds[] = {
         {EFFORT_DISKS, REMOVES_FAULTS,
          "Use faster, healthy disks: every write must finish well within the election timeout",
          .price = "you may need new disks, or to move other I/O elsewhere"},
-    [DISK_SPACE] = {EFFORT_DISKS, REMOVES_FAULTS, .does = "Keep the disks from filling up"},
-    [DURABLE_DISKS] = {EFFORT_DISKS, REMOVES_FAULTS | KEEPS_SAFE | KEEPS_DATA,
-                       .does = "Use disks that report a write as durable only when it is: keep "
+    [DISK_SPACE] = {.does = "Keep the disks from filling up"},
+    [DURABLE_DISKS] = {.does = "Use disks that report a write as durable only when it is: keep "
                                "fsync on, and avoid write caches that have no battery"},
     [CPU] = {EFFORT_MACHINES, REMOVES_FAULTS,
              .does = "Give the servers enough CPU and memory: avoid long pauses, such as those "
                      "caused by garbage collection or VM snapshots"},
-    [STATE_MACHINES] = {EFFORT_MACHINES, REMOVES_FAULTS,
-                        .does = "Keep the state machine from stalling: look for maintenance, log "
+    [STATE_MACHINES] = {.does = "Keep the state machine from stalling: look for maintenance, log "
                                 "replay or large requests that block it"},
     [CLOCKS] = {EFFORT_MACHINES, REMOVES_FAULTS,
                 .does = "Keep the clocks from jumping and drifting"},
     [ADDRESSES] =
-        {EFFORT_NETWORK, REMOVES_FAULTS,
-         .does = "Give the servers stable addresses: peers can then reach a restarted server"},
-    [CLIENT_LINKS] = {EFFORT_SETTING, REMOVES_FAULTS,
-                      .does = "Fix the path from clients to servers: check load balancers, "
+        {.does = "Give the servers stable addresses: peers can then reach a restarted server"},
+    [CLIENT_LINKS] = {.does = "Fix the path from clients to servers: check load balancers, "
                               "firewalls and advertised addresses"},
     [LINKS] = {EFFORT_NETWORK, REMOVES_FAULTS,
                .does = "Fix the network: all servers must reach each other in both directions, "
@@ -107,79 +100,14 @@ static enum part infrastructure_affected_by(const struct fixes *fixes, const str
     return links >> action->cause & 1 ? LINKS : NO_PART;
 }
 
-/* Returns true if the entry's fault, or its recurrence, lasts as long as the run. */
-static bool lasts_to_the_end(const struct fixes *fixes, const struct item *entry)
-{
-    const struct deed *fault = first_firing_of(fixes, entry);
-    uint64_t duration_ns = fixes->run->duration_ns;
-    if (entry->chaos)
-        return entry->until_ns >= duration_ns;
-    return entry->until_repaired ||
-           (fault ? fault_end_ns(fault) >= duration_ns : !entry->for_given);
-}
-
-/* Adds a candidate fix that removes the faults that affect one kind of infrastructure, such as
- * disks: all of them, or only those that never end. A cluster should tolerate temporary network
- * partitions. So a fix that removes nothing else is marked as a mitigation, not a cure. */
-static struct fix *add_removal(struct fixes *fixes, enum part part, bool only_lasting)
-{
-    const struct scenario *scenario = fixes->scenario;
-    struct fix *fix = fix_add(fixes, &kinds[part]);
-    bool accidents = true;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *entry = &scenario->items[i];
-        if (entry->skip || infrastructure_affected_by(fixes, entry) != part ||
-            (only_lasting && !lasts_to_the_end(fixes, entry)))
-            continue;
-        const struct deed *fault = first_firing_of(fixes, entry);
-        accidents &=
-            !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
-        const char *path = timeline_entry_path(scenario, entry);
-        if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
-            fix->does = FIX_DIALS;
-        if (part == ADDRESSES && entry->for_given)
-            fix_set(fix, "%s.for=null", path);
-        if (part == ADDRESSES) /* the server still restarts */
-            fix_set(fix, "%s.do=restart", path);
-        else
-            variant_leave_out(&fix->variant, scenario, entry);
-    }
-    fix->only_mitigates = accidents && fix->variant.sets.count;
-    return fix;
-}
-
-static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
-{
-    return add_removal(fixes, part, false);
-}
-
-/* Proposes to remove the faults of these links, and returns the fix that repairs the lasting ones.
- * If others pass by themselves, a second fix removes those too, which only hindsight can do. */
-static struct fix *add_link_repair(struct fixes *fixes, enum part part)
-{
-    add_removal(fixes, part, false)->traits |= HINDSIGHT;
-    struct fix *lasting = add_removal(fixes, part, true);
-    if (variant_equals(&lasting[-1].variant, &lasting->variant))
-        lasting[-1].variant.sets = (struct strs){0};
-    return lasting;
-}
-
-void propose_preventing_fault(struct fixes *fixes, const struct item *entry, const char *cause)
-{
-    static const struct fix_kind kind = {EFFORT_FORGO, REMOVES_FAULTS | MOVES_LEADER, .does = ""};
-    enum part part = infrastructure_affected_by(fixes, entry);
-    struct fix *fix = fix_add(fixes, &kind);
-    variant_leave_out(&fix->variant, fixes->scenario, entry);
-    fix->does = part == NO_PART ? str("Prevent %s", cause)
-                                : str("%.*s: that prevents %s", (int)strcspn(kinds[part].does, ":"),
-                                      kinds[part].does, cause);
-}
-
 const char *fault_remedy(const struct fixes *fixes, const struct item *entry)
 {
     enum part part = infrastructure_affected_by(fixes, entry);
     if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
-        return FIX_DIALS;
+        return "Fix the network, including firewalls and DNS";
+    if (part == STATE_MACHINES && system_commands(system_of(fixes->scenario)).defragments)
+        return "Keep the state machine from stalling, and defragment only followers that serve no "
+               "clients";
     return part == NO_PART ? NULL : fix_instruction(&(struct fix){.does = kinds[part].does});
 }
 
@@ -215,9 +143,7 @@ static void name_slowness_as_cause(struct fix *fix, const char *what,
 static void propose_faster_disks(struct fixes *fixes)
 {
     const struct distribution *fsync = &fixes->scenario->fsync;
-    struct fix *fix = add_fault_removal(fixes, DISKS);
-    if (fixes->goal->of_partitions)
-        fix->does = "Use faster, healthy disks: a slow or stalled disk holds up its node";
+    struct fix *fix = fix_add(fixes, &kinds[DISKS]);
     /* Some leaders (hashicorp/raft) cannot apply entries, and so cannot reply to clients, while
      * they write their log. Back-to-back writes then add up to a long delay, so propose a faster
      * disk even if no single write is slow. */
@@ -236,14 +162,14 @@ static void propose_faster_disks(struct fixes *fixes)
 static void propose_better_cpus_and_clocks(struct fixes *fixes)
 {
     const struct scenario *scenario = fixes->scenario;
-    struct fix *fix = add_fault_removal(fixes, CPU);
+    struct fix *fix = fix_add(fixes, &kinds[CPU]);
     /* A leader runs one processing step per message, and the steps add up. So a step counts as slow
      * if it can take 1 % of the election timeout or more. */
     if (distribution_high(&scenario->step_time) * 100 >= min_election_timeout_ns(fixes->options)) {
         fix_set(fix, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
         name_slowness_as_cause(fix, "processing steps", &scenario->step_time);
     }
-    fix = add_fault_removal(fixes, CLOCKS);
+    fix = fix_add(fixes, &kinds[CLOCKS]);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].drift_ppm) {
             fix_set(fix, "clock%s.drift_ppm=0", path_key(scenario->nodes[id].name));
@@ -310,7 +236,7 @@ static void override_network_latency(const struct fixes *fixes, struct fix *fix,
     name_slowness_as_cause(fix, "messages", slowest);
 }
 
-/* Proposes three fixes: removing link faults, packet loss and latency spikes; more bandwidth; and
+/* Proposes three fixes: removing packet loss and latency spikes; more bandwidth; and
  * moving the servers closer together. */
 static void propose_network_fixes(struct fixes *fixes)
 {
@@ -328,7 +254,7 @@ static void propose_network_fixes(struct fixes *fixes)
         if (distribution_high(&class->latency) > distribution_high(slowest))
             slowest = &class->latency;
     }
-    struct fix *fix = add_link_repair(fixes, LINKS);
+    struct fix *fix = fix_add(fixes, &kinds[LINKS]);
     if (loss >= UINT64_MAX / 101) { /* a loss of about 1 % or more counts as a fault */
         override_network_key(fixes, fix, "loss", "0");
         fix->condition =
@@ -336,29 +262,15 @@ static void propose_network_fixes(struct fixes *fixes)
     }
     if (has_spikes(fixes, slowest))
         override_network_latency(fixes, fix, slowest);
-    fix->only_mitigates &= !fix->condition;
     override_network_key(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
-    fix = add_fault_removal(fixes, DISTANCE);
+    fix = fix_add(fixes, &kinds[DISTANCE]);
     if (is_delay_slow(fixes, slowest) && !has_spikes(fixes, slowest))
         override_network_latency(fixes, fix, slowest);
 }
 
-/* Proposes one fix per kind of infrastructure, such as disks, which removes the faults of that
- * kind. */
 void propose_fault_removals(struct fixes *fixes)
 {
     propose_faster_disks(fixes);
-    add_fault_removal(fixes, DISK_SPACE);
-    add_fault_removal(fixes, DURABLE_DISKS);
     propose_better_cpus_and_clocks(fixes);
-    struct fix *fix = add_fault_removal(fixes, STATE_MACHINES);
-    if (fixes->scenario->elector)
-        fix->does = "Keep the state machine from stalling: brokers and controllers must apply "
-                    "metadata changes immediately";
-    else if (system_commands(system_of(fixes->scenario)).defragments)
-        fix->does = "Keep the state machine from stalling: defragment only followers that serve no "
-                    "clients, and split large requests";
-    add_fault_removal(fixes, ADDRESSES);
-    add_link_repair(fixes, CLIENT_LINKS);
     propose_network_fixes(fixes);
 }

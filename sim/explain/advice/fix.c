@@ -257,7 +257,6 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
         fix->condition = str("a setting other than the default %s", fix->own);
     }
     if (fix->assumes_plan) { /* the operator's procedure is then no certain cause either */
-        fix->summary = fix_instruction(fix);
         fix->does = str("If the downtime was planned, %c%s", tolower((unsigned char)*fix->does),
                         fix->does + 1);
         fix->condition = NULL;
@@ -265,7 +264,6 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     fix->is_setting = is_configuration_change(fix);
     fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);
-    fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
 }
 
 /* Returns true if the goal's measure ignores a node that is down, however far behind that is. */

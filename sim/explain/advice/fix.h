@@ -26,9 +26,8 @@ enum effort {
     EFFORT_LONGER,   /* longer timeouts, which hide a fault and slow down every failover */
     EFFORT_RESCUE,   /* an operator acts during the incident */
     EFFORT_SERVERS,  /* add servers or relocate them */
-    EFFORT_FORGO,    /* do without an operation that the operator wanted */
     EFFORT_SHORTER,  /* shorter timeouts, which shorten the outage but leave its cause */
-    EFFORT_RISKY     /* gives up a protection, so it comes last whatever it gains */
+    EFFORT_RISKY     /* gives up a protection */
 };
 
 enum fix_trait {
@@ -37,25 +36,20 @@ enum fix_trait {
     KEEPS_SAFE = 1 << 0,
     KEEPS_DATA = 1 << 1,
     MOVES_LEADER = 1 << 2, /* the fix may cause a deliberate failover */
-    /* The fix shortens a timeout, so it is skipped if the scenario's network and disk delays are
+    /* The fix shortens a timeout, so it is a risk if the scenario's network and disk delays are
      * defaults or invented. Such delays would make the fix look too good. */
     NEEDS_DELAYS = 1 << 3,
-    REMOVES_FAULTS = 1 << 4, /* the fix removes faults instead of tolerating them */
+    REMOVES_FAULTS = 1 << 4, /* the fix removes a standing condition, such as slow disks */
     TIMERS = 1 << 5, /* the fix changes when elections begin, so it may win one run by luck */
     /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
      * REMOVES_FAULTS fixes are tried on it. */
     AVOIDS_STALLS = 1 << 6,
-    TUNABLE = 1 << 7,      /* `raftsim tune` can weigh the fix against its cost */
-    LOSES_SERVER = 1 << 8, /* the fix gives up a server, which a partial gain does not justify */
-    RISKS_DATA = 1 << 9, /* acknowledged data is less safe, so the fix's price is always printed */
-    /* No operator can do this: it avoids a passing fault, or repairs one within seconds. */
-    HINDSIGHT = 1 << 10,
-    /* The fix only makes clients give up sooner, so it cannot end an outage of the servers. */
-    HURRIES_CLIENTS = 1 << 11
+    LOSES_SERVER = 1 << 7, /* the fix gives up a server, so its price is always printed */
+    RISKS_DATA = 1 << 8    /* acknowledged data is less safe */
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
- * the best fix of each kind is advised. */
+ * the best fix of each kind is a row. */
 struct fix_kind {
     enum effort effort;
     uint32_t traits;
@@ -69,9 +63,9 @@ struct fix_kind {
 /* A candidate fix. It belongs to the string scope. */
 struct fix {
     const struct fix_kind *kind, *second; /* `second` is NULL unless this is a pair of fixes */
-    /* For `kind` and `second`: a hash of the setting that is undone, or 0. Fixes that undo
-     * different settings count as different kinds. */
-    uint64_t undone, second_undone;
+    /* A hash of the setting that is undone, or 0. Fixes that undo different settings count as
+     * different kinds. */
+    uint64_t undone;
     struct trial_variant variant;
     /* Only for a reaction to a fault: the same steps late in that fault, and the longest_outage_ns
      * until then, or 0 if no outage is in progress then. */
@@ -79,8 +73,6 @@ struct fix {
     uint64_t waited_ns;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
     const char *does, *condition;
-    const char *summary;           /* with `assumes_plan`: the instruction without its "If ..." */
-    const char *both_instructions; /* of a pair: `does` without the reasons */
     /* how to apply the fix in the real system's own terms: a setting or command, such as
      * "pre-vote = true"; empty if unknown */
     const char *own;
@@ -89,14 +81,9 @@ struct fix {
     bool assumes_plan;  /* the fix applies only if a crash was planned downtime */
     bool names_version; /* `own` names another version, not a setting */
     bool by_command;    /* an operator's command transfers leadership or configures autopilot */
-    /* True if the fix must never be rated as a complete cure. Such a fix relies on luck, for
-     * example that no network partition happens again. Or it only changes a timer to hide or
-     * shorten the harm. */
-    bool only_mitigates;
-    bool shortens;     /* the fix shortens a timeout after which a leader counts as lost */
-    bool lengthens;    /* the fix lengthens the election timeout */
-    bool is_setting;   /* the fix changes the configuration and gives up no protection */
-    bool ends_now;     /* an operator applies the fix after the harm has begun */
+    bool shortens;      /* the fix shortens a timeout after which a leader counts as lost */
+    bool lengthens;     /* the fix lengthens the election timeout */
+    bool is_setting;    /* the fix changes the configuration and gives up no protection */
 };
 
 /* Returns true if two fixes are of one kind. Of a pair, only the first fix is compared. */
@@ -201,8 +188,6 @@ void propose_fault_removals(struct fixes *fixes);
 /* Returns what prevents the entry's fault, such as "Use faster, healthy disks", or NULL. Only
  * fixes->scenario and fixes->run are read. */
 const char *fault_remedy(const struct fixes *fixes, const struct item *entry);
-/* Proposes to remove one timeline entry, whose fault is named `cause`. */
-void propose_preventing_fault(struct fixes *fixes, const struct item *entry, const char *cause);
 
 /* ---- the settings that the user wrote (written.c) ---- */
 

@@ -172,6 +172,7 @@ static void note_figures(const struct advice *advice, struct row *row)
 /* A timeout can improve a figure without serving any client sooner. */
 static void note_hidden_failures(const struct advice *advice, struct row *row)
 {
+    const struct goal *goal = &advice->trials.goal;
     const struct score *before = advice->before->scores, *after = row->fix.variant.scores;
     if (cuts(advice, row, FIGURE_WAIT))
         return;
@@ -179,12 +180,11 @@ static void note_hidden_failures(const struct advice *advice, struct row *row)
         add_note(row, NOTE_HIDES,
                  str("Only hides the outages: the leader still stalls for %s.",
                      str_span(after->hidden_ns)));
-    if (row->fix.second)
-        return;
+    bool measures_wait = goal->gauge == GAUGE_WAIT || goal->limit.is_clients_wait;
     if (after->client_timeouts_ns > before->client_timeouts_ns)
         add_note(row, NOTE_HIDES, "Only hides the failures: clients wait instead.");
-    else if (after->client_timeouts_ns < before->client_timeouts_ns &&
-             !cuts(advice, row, FIGURE_FAILED))
+    else if (after->client_timeouts_ns < before->client_timeouts_ns && !row->fix.second &&
+             !measures_wait && !cuts(advice, row, FIGURE_FAILED))
         add_note(row, NOTE_HIDES, "Only hides the delay: clients give up sooner.");
 }
 
@@ -196,11 +196,14 @@ static void note_side_effects(const struct advice *advice, struct row *row)
         add_note(row, NOTE_RISK, str("Risk: %s.", fix_price(fix)));
     else if (*fix_price(fix))
         add_note(row, NOTE_COST, str("Cost: %s.", fix_price(fix)));
+    if ((fix->shortens || fix->traits & NEEDS_DELAYS) && delays_are_placeholders(&advice->scenario))
+        add_note(row, NOTE_RISK, "Risks needless elections, as the delays are not measured.")
+            ->detail = placeholders_text(&advice->scenario);
     if (after->seen.fewest_voters == 1 && before->seen.fewest_voters > 1)
         add_note(row, NOTE_RISK, "Leaves a single voter, which survives no failure.");
     /* A timer can seem to help only because it makes a slow broker lose its place in the ISR. */
     if (fix->traits & TIMERS && after->isr_drops > before->isr_drops)
-        add_note(row, NOTE_WORSE, "Brokers leave the ISR more often, so records have fewer copies.");
+        add_note(row, NOTE_WORSE, "Brokers leave the ISR more often.");
     if (after->seen.skipped > before->seen.skipped && after->seen.fired < before->seen.fired)
         add_note(row, NOTE_FAULTS, "A fault then finds no target.");
     else if (fix->traits & TIMERS && !after->seen.on_leader && before->seen.on_leader)
@@ -214,6 +217,8 @@ void note_results(const struct advice *advice, const struct run *run, struct row
     note_harms(advice, row);
     note_limits(advice, run, row);
     note_side_effects(advice, row);
+    if (!clearly_helps(&advice->trials, advice->before, &row->fix.variant))
+        add_note(row, NOTE_SEED, "Helps on this seed, but not clearly on the others.");
 }
 
 /* ---- further runs ---- */
@@ -226,12 +231,7 @@ static void note_needless_elections(const struct advice *advice, struct row *row
     const struct scenario *scenario = &advice->scenario;
     const struct fix *fix = &row->fix;
     uint64_t before = 0, after = 0;
-    if ((fix->shortens || fix->traits & NEEDS_DELAYS) && delays_are_placeholders(scenario)) {
-        add_note(row, NOTE_RISK, "Risks needless elections, as the delays are not measured.")
-            ->detail = placeholders_text(scenario);
-        return;
-    }
-    if (!fix->shortens)
+    if (!fix->shortens || delays_are_placeholders(scenario))
         return;
     for (uint32_t i = 0; i < fix->variant.tried; i++) {
         before += advice->before->scores[i].deposed;

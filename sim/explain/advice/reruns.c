@@ -53,37 +53,35 @@ static const char *causes_text(const struct advice *advice)
     if (!causes.count && goal_is_harmless(&advice->trials.goal))
         return "";
     const char *label = advice->trials.is_rare ? "Likely cause" : "Cause";
-    const char *named = IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"),
-                           strs_and(causes));
+    const char *named =
+        IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"), strs_and(causes));
     if (enough.count)
         return SENTENCES(named, str("%s %s %senough alone%s.", str_capital(strs_and(enough)),
                                     enough.count > 1 ? "are" : "is", IF(enough.count > 1, "each "),
                                     IF(lesser_is_enough, ", too")));
     if (advice->needs_no_fault)
         return SENTENCES(named, "The problem also occurs without the faults.");
-    if (advice->needs_faults && !advice->untried)
-        return SENTENCES(named, "The problem needs several faults, but no particular one.");
-    return causes.count ? named : IF(advice->scenario.item_count, "The reruns show no single cause.");
+    return causes.count ? named
+                        : IF(advice->scenario.item_count, "The reruns show no single cause.");
 }
 
-/* Says what the cells hold, and how many runs they rest on. */
-static const char *legend_text(const struct advice *advice)
+/* Says what the cells hold. */
+static const char *cells_text(const struct advice *advice)
+{
+    uint32_t with = count_other_problems(advice->before);
+    return with ? str("this seed/median of %s", str_counted(with, "other")) : "this seed";
+}
+
+/* Says how the other seeds were chosen, and whether the rows rest on few runs. */
+static const char *seeds_text(const struct advice *advice)
 {
     uint32_t seeds = advice->before->tried - 1, with = count_other_problems(advice->before);
-    const char *beginning = IF(advice->staging.sets.count, "The reruns end after %s.",
-                               str_duration(advice->scenario.duration_ns));
-    const char *cells =
-        !seeds ? "No other seed ran."
-        : !with
-            ? str("None of %s has the problem.", str_counted(seeds, "other seed"))
-        : with == seeds
-            ? str("Cells: this seed/the median of %s.", str_counted(seeds, "other"))
-            : str("Cells: this seed/the median of the %u of %u others with the problem.", with,
-                  seeds);
-    return SENTENCES(cells,
-                     IF(advice->trials.is_rare, "The rows rest on only %s.",
-                        str_counted(with + 1, "run")),
-                     beginning);
+    return SENTENCES(
+        IF(with < seeds, "%s of %s %s the problem.", with ? str_count(with) : "None",
+           str_counted(seeds, "other seed"), with > 1 ? "have" : "has"),
+        IF(advice->trials.is_rare, "The rows rest on only %s.", str_counted(with + 1, "run")),
+        IF(advice->staging.sets.count, "The reruns end after %s.",
+           str_duration(advice->scenario.duration_ns)));
 }
 
 /* Returns what follows the row's own text: its remedy or its notes. */
@@ -99,7 +97,8 @@ static const char *notes_text(const struct explain *explain, const struct row *r
         strs_add(&sentences, str("%s.", fix_reason(&row->fix)));
     for (enum note_kind kind = 0; kind < NOTE_KIND_COUNT; kind++)
         for (const struct note *note = row->notes; note < row->notes + row->note_count; note++)
-            if (note->kind == kind && (!brief || kind != NOTE_COST || row->fix.traits & LOSES_SERVER))
+            if (note->kind == kind &&
+                (!brief || kind != NOTE_COST || row->fix.traits & LOSES_SERVER))
                 strs_add(&sentences, SENTENCES(note->text, brief ? NULL : note->detail));
     return strs_join(sentences, " ");
 }
@@ -130,8 +129,8 @@ static void add_gaps(const struct explain *explain, const struct advice *advice,
     if (advice->rows.items[advice->rows.count - 1]->kind != ROW_CHANGE && !advice->untried)
         lines_add(lines, "none",
                   SENTENCES("No change that raftsim tried clearly helps.",
-                            IF(!system_has_settings(preset), "%s has no configurable Raft settings.",
-                               preset)));
+                            IF(!system_has_settings(preset),
+                               "%s has no configurable Raft settings.", preset)));
     for (size_t i = 0; i < advice->unhelpful.count && !is_brief(explain); i++)
         strs_add(&unhelpful, lower_case(advice->unhelpful.items[i]));
     if (unhelpful.count)
@@ -277,14 +276,18 @@ static void print_row(const struct explain *explain, const struct advice *advice
 {
     struct doc *doc = explain->page.doc;
     const char *cells[COLUMN_COUNT], *notes = notes_text(explain, row);
-    const char *flags = set_flags_text(variant_command_sets(&row->fix.variant, &advice->scenario));
+    /* The first row has the command, and the others the flags to add to it. */
+    const char *flags =
+        row->kind == ROW_AS_WRITTEN
+            ? command_text(explain, sets_of(advice, row))
+            : set_flags_text(variant_command_sets(&row->fix.variant, &advice->scenario));
     for (size_t i = 0; i < table->column_count; i++)
         cells[i] = cell_text(advice, row, table->columns[i]);
     doc_print(doc, "%*s", ROW_INDENT, "");
     const char *rest = print_beside_cells(doc, row->text, aligned_cells(table, cells));
     rest = SENTENCES(IF(*rest, "%s.", rest), notes);
     /* The flags share a line with the words if both fit. */
-    if (NOTE_INDENT + text_width(rest) + GAP + text_width(flags) <= doc->columns && *flags) {
+    if (NOTE_INDENT + text_width(rest) + GAP + text_width(flags) <= doc->columns) {
         doc_print(doc, "%*s%s\n", NOTE_INDENT, "",
                   JOIN("  ", rest, doc_painted(doc, PAINT_DIM, flags)));
     } else {
@@ -297,13 +300,16 @@ static void print_table(const struct explain *explain, const struct advice *advi
                         const struct table *table)
 {
     struct doc *doc = explain->page.doc;
-    doc_print(doc, "\n%s", doc_painted(doc, PAINT_TITLE, "RERUNS"));
-    print_beside_cells(doc, "", aligned_cells(table, table->titles));
+    const char *titles = aligned_cells(table, table->titles);
+    const char *cells = str(" (%s)", cells_text(advice));
+    doc_print(doc, "%s", doc_painted(doc, PAINT_TITLE, "RERUNS"));
+    bool fits = doc_cursor(doc) + text_width(cells) + text_width(titles) <=
+                min_u64(doc->columns, TABLE_WIDTH_MAX);
+    doc_print(doc, "%s%s", cells, fits ? "" : "\n");
+    print_beside_cells(doc, "", titles);
     for (size_t i = 0; i < table->row_count; i++)
         print_row(explain, advice, table, table->rows[i]);
-    DOC_SAY(doc, legend_text(advice), .indent = ROW_INDENT);
-    DOC_COMMAND(doc, command_text(explain, advice->staging.sets),
-                .label = "  Add a row's flags to: ");
+    DOC_SAY(doc, seeds_text(advice), .indent = ROW_INDENT);
 }
 
 /* ---- a page, such as the playground's ---- */
@@ -313,9 +319,10 @@ static cJSON *page_row(const struct explain *explain, const struct advice *advic
 {
     const struct strs sets = sets_of(advice, row);
     const struct settings settings = {(uint32_t)sets.count, sets.items};
-    cJSON *edits = row->kind == ROW_AS_WRITTEN || explain->page.report->settings->count
-                       ? NULL
-                       : settings_as_edits(explain->page.scenario->file, &settings);
+    cJSON *edits =
+        row->kind == ROW_AS_WRITTEN || row->entry || explain->page.report->settings->count
+            ? NULL
+            : settings_as_edits(explain->page.scenario->file, &settings);
     cJSON *cells = cJSON_CreateArray();
     ADD_ITEM(cells,
              OBJECT(KEY("text", row->text), KEY("below", doc_json_words(notes_text(explain, row))),
@@ -330,14 +337,14 @@ static void add_page_table(const struct explain *explain, const struct advice *a
 {
     struct doc *doc = explain->page.doc;
     cJSON *rows = cJSON_CreateArray(), *titles = cJSON_CreateArray();
-    ADD_ITEM(titles, OBJECT(KEY("text", "")));
+    ADD_ITEM(titles, OBJECT(KEY("text", cells_text(advice))));
     for (size_t i = 0; i < table->column_count; i++)
         ADD_ITEM(titles, OBJECT(KEY("text", table->titles[i])));
     ADD_ITEM(rows, titles);
     for (size_t i = 0; i < table->row_count; i++)
         ADD_ITEM(rows, page_row(explain, advice, table, table->rows[i]));
     ADD_KEYS(doc_json_add_item(doc), KEY("rows", rows));
-    DOC_SAY(doc, legend_text(advice));
+    DOC_SAY(doc, seeds_text(advice));
 }
 
 void print_reruns(const struct explain *explain, const struct advice *advice)
@@ -347,13 +354,15 @@ void print_reruns(const struct explain *explain, const struct advice *advice)
     const struct lines lines = remarks(explain, advice);
     bool is_obvious = is_brief(explain) && goal_is_harmless(&advice->trials.goal);
     const char *causes = is_obvious ? "" : causes_text(advice);
-    if (doc->format == DOC_JSON && (*causes || table.row_count > 1 || lines.count))
+    if (!*causes && table.row_count < 2 && !lines.count)
+        return;
+    if (doc->format == DOC_JSON)
         DOC_SECTION(doc, "RERUNS");
-    DOC_SAY(doc, causes, .gap = true);
+    else
+        doc_print(doc, "\n");
+    DOC_SAY(doc, causes);
     if (table.row_count > 1)
         (doc->format == DOC_JSON ? add_page_table : print_table)(explain, advice, &table);
-    else if (lines.count && doc->format == DOC_TEXT)
-        doc_print(doc, "\n");
     lines_print(&explain->page, lines);
 }
 
@@ -395,8 +404,9 @@ static cJSON *tree_of_row(const struct explain *explain, const struct advice *ad
                           const struct row *row)
 {
     static const char *const kinds[] = {"as-written", "without", "change"};
-    static const char *const note_kinds[NOTE_KIND_COUNT] = {
-        "risk", "hides", "adds", "worse", "misses", "remains", "routine", "late", "faults", "cost"};
+    static const char *const note_kinds[NOTE_KIND_COUNT] = {"risk",   "hides",   "adds",    "worse",
+                                                            "misses", "remains", "routine", "late",
+                                                            "faults", "seed",    "cost"};
     const struct strs sets = sets_of(advice, row);
     cJSON *notes = cJSON_CreateArray();
     for (const struct note *note = row->notes; note < row->notes + row->note_count; note++)

@@ -44,10 +44,10 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
  * undoing it counts as shortening it. */
 static void propose_default_timeouts(struct fixes *fixes)
 {
-    static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS | TUNABLE,
+    static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS,
                                            "Go back to the system's default timeouts",
                                            "timeouts below the system's default", TOO_LONG};
-    static const struct fix_kind shorter = {EFFORT_DEFAULTS, TIMERS | TUNABLE,
+    static const struct fix_kind shorter = {EFFORT_DEFAULTS, TIMERS,
                                             "Go back to the system's default timeouts",
                                             "timeouts far above the system's default", TOO_SHORT};
     if (system_allows_any_option(fixes->scenario->preset))
@@ -132,12 +132,12 @@ static uint64_t broadcast_time_ns(const struct fixes *fixes)
 static void propose_longer_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind long_enough = {
-        EFFORT_SETTING, TIMERS | TUNABLE,
+        EFFORT_SETTING, TIMERS,
         "Lengthen the election timeout: the current timeout is too short for this network and disk "
         "latency",
         "an overly short election timeout", TOO_LONG};
     static const struct fix_kind longer = {
-        EFFORT_LONGER, TIMERS | TUNABLE,
+        EFFORT_LONGER, TIMERS,
         "Lengthen the election timeout: late heartbeats then do not trigger an election",
         .price = TOO_LONG};
     enum { FACTOR_MAX = 10000 };
@@ -290,7 +290,7 @@ static const struct raft_options *options_with_longest_timeout(const struct fixe
 void propose_timer_fixes(struct fixes *fixes)
 {
     static const struct fix_kind shorter = {
-        EFFORT_SHORTER, TIMERS | TUNABLE,
+        EFFORT_SHORTER, TIMERS,
         "Halve the election timeout: followers then detect a failed leader sooner",
         .price = TOO_SHORT};
     const struct raft_options *slowest = options_with_longest_timeout(fixes);

@@ -21,8 +21,11 @@ static bool are_comparable(const struct goal *goal, const struct score *a, const
                            enum figure figure)
 {
     bool is_of_goal = figure == FIGURE_MEASURE || figure == FIGURE_PROBLEM;
-    /* A longer timeout may put off the first election until a fault has begun. */
-    if (!a->decided || !b->decided || b->early_faults > a->early_faults)
+    if (!a->decided || !b->decided)
+        return false;
+    /* With a longer timeout, a fault may come when there is no leader for it to hit. */
+    if (b->election_timeout_ns > a->election_timeout_ns &&
+        (b->early_faults > a->early_faults || b->seen.skipped > a->seen.skipped))
         return false;
     if (broke_safety_rule(a) || broke_safety_rule(b))
         return is_of_goal && goal->harm == HARM_safety;
@@ -73,8 +76,8 @@ bool clearly_cuts(const struct trials *trials, const struct trial_variant *befor
     if (sign_test_rejects(paired.losses, paired.wins, tail))
         return true;
     /* With too few runs for that test, this seed decides, unless the others contradict it. */
-    return trials->is_rare && paired.wins + paired.losses < PROBLEM_RUNS_WANTED && paired.wins_here &&
-           paired.wins > 3 * paired.losses;
+    return trials->is_rare && paired.wins + paired.losses < PROBLEM_RUNS_WANTED &&
+           paired.wins_here && paired.wins > 3 * paired.losses;
 }
 
 bool cuts_problem(const struct trials *trials, const struct trial_variant *before,
@@ -93,6 +96,15 @@ bool clearly_helps(const struct trials *trials, const struct trial_variant *befo
     return false;
 }
 
+bool helps_first_seed(const struct trials *trials, const struct trial_variant *before,
+                      const struct trial_variant *after)
+{
+    const struct goal *goal = &trials->goal;
+    const struct paired paired = pair_up(goal, before, after, FIGURE_MEASURE);
+    return !goal_is_harmless(goal) && paired.wins_here && paired.wins > 3 * paired.losses &&
+           2 * amount_of(goal, after->scores, FIGURE_MEASURE) <= goal->size;
+}
+
 bool may_help(const struct trials *trials, const struct trial_variant *before,
               const struct trial_variant *after)
 {
@@ -101,7 +113,7 @@ bool may_help(const struct trials *trials, const struct trial_variant *before,
         if (paired.wins > paired.losses && paired.after <= paired.before * 0.85)
             return true;
     }
-    return false;
+    return helps_first_seed(trials, before, after);
 }
 
 uint32_t count_other_problems(const struct trial_variant *variant)

@@ -15,7 +15,7 @@ struct missed_limit {
     bool of_failovers;    /* a run without a failover has no value, and meets the limit */
     bool is_clients_wait; /* the measure is client.wait_ms over the whole run */
     bool is_share;        /* the measure is a share of all requests, or of the whole run's time */
-    double endless; /* the value that stands for one that would grow for ever */
+    double endless;       /* the value that stands for one that would grow for ever */
 };
 
 /* A run's value of the limited measure. */

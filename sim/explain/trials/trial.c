@@ -1,6 +1,7 @@
 /* Builds variants of a scenario, and runs them on several seeds. */
 #include "sim/explain/trials/trial.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -36,11 +37,23 @@ bool apply_variant(const struct trial_variant *variant, const struct scenario *s
     return variant_read(changed, scenario->file, scenario->text, &settings, &error);
 }
 
+/* Returns the change without the spaces in its JSON value, so that more flags fit on a line. */
+static const char *compact_set(const char *set)
+{
+    size_t key = strcspn(set, "=") + 1;
+    char *value = copy_text(set + key);
+    if (*value == '{' || *value == '[')
+        cJSON_Minify(value);
+    const char *compact = str("%.*s%s", (int)key, set, value);
+    free(value);
+    return compact;
+}
+
 const char *set_flags_text(struct strs sets)
 {
     struct strs flags = {0};
     for (size_t i = 0; i < sets.count; i++)
-        strs_add(&flags, str("--set %s", str_shell(sets.items[i])));
+        strs_add(&flags, str("--set %s", str_shell(compact_set(sets.items[i]))));
     return strs_join(flags, " ");
 }
 
