@@ -11,8 +11,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/explain/trials/trial.h"
 
-/* How hard a fix is to apply, easiest first. Among fixes that leave the same harm, the easier one
- * is advised first. */
+/* How hard a fix is to apply, easiest first. Fixes are tried in this order. */
 enum effort {
     EFFORT_REPAIR,   /* fix a bug in the application that hosts Raft */
     EFFORT_DISKS,    /* better disks; ranked before settings, which only hide a bad disk */
@@ -27,9 +26,8 @@ enum effort {
     EFFORT_LONGER,   /* longer timeouts, which hide a fault and slow down every failover */
     EFFORT_RESCUE,   /* an operator acts during the incident */
     EFFORT_SERVERS,  /* add servers or relocate them */
-    EFFORT_FORGO,    /* do without an operation that the operator wanted */
     EFFORT_SHORTER,  /* shorter timeouts, which shorten the outage but leave its cause */
-    EFFORT_RISKY     /* gives up a protection, so it comes last whatever it gains */
+    EFFORT_RISKY     /* gives up a protection */
 };
 
 enum fix_trait {
@@ -38,25 +36,20 @@ enum fix_trait {
     KEEPS_SAFE = 1 << 0,
     KEEPS_DATA = 1 << 1,
     MOVES_LEADER = 1 << 2, /* the fix may cause a deliberate failover */
-    /* The fix shortens a timeout, so it is skipped if the scenario's network and disk delays are
+    /* The fix shortens a timeout, so it is a risk if the scenario's network and disk delays are
      * defaults or invented. Such delays would make the fix look too good. */
     NEEDS_DELAYS = 1 << 3,
-    REMOVES_FAULTS = 1 << 4, /* the fix removes faults instead of tolerating them */
+    REMOVES_FAULTS = 1 << 4, /* the fix removes a standing condition, such as slow disks */
     TIMERS = 1 << 5, /* the fix changes when elections begin, so it may win one run by luck */
     /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
      * REMOVES_FAULTS fixes are tried on it. */
     AVOIDS_STALLS = 1 << 6,
-    TUNABLE = 1 << 7,      /* `raftsim tune` can weigh the fix against its cost */
-    LOSES_SERVER = 1 << 8, /* the fix gives up a server, which a partial gain does not justify */
-    RISKS_DATA = 1 << 9, /* acknowledged data is less safe, so the fix's price is always printed */
-    /* No operator can do this: it avoids a passing fault, or repairs one within seconds. */
-    HINDSIGHT = 1 << 10,
-    /* The fix only makes clients give up sooner, so it cannot end an outage of the servers. */
-    HURRIES_CLIENTS = 1 << 11
+    LOSES_SERVER = 1 << 7, /* the fix gives up a server, so its price is always printed */
+    RISKS_DATA = 1 << 8    /* acknowledged data is less safe */
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
- * the best fix of each kind is advised. */
+ * the best fix of each kind is a row. */
 struct fix_kind {
     enum effort effort;
     uint32_t traits;
@@ -67,60 +60,12 @@ struct fix_kind {
     const char *price; /* the drawback of the fix, or NULL if it is negligible */
 };
 
-#define HARMS_OF_OPEN_OUTAGE                                                                       \
-    (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved))
-
-/* How much of the problem remains with a fix. A missed limit is gone if the explained run meets it,
- * and so do most of the other runs that missed it. */
-enum level { LEVEL_GONE, LEVEL_LOWER, LEVEL_SAME };
-
-/* The result of comparing reruns with and without a fix. */
-struct fix_result {
-    enum level level;
-    enum harm_id left;  /* the most serious harm that most runs still have; HARM_COUNT: none */
-    enum harm_id added; /* the most serious harm that more runs have than before */
-    /* For a limit that is still missed: 1 + the tenths of the explained run's amount that remain.
-     * Otherwise 0. */
-    uint32_t remaining;
-    /* As many records count as lost, but they are intact on nodes that are down. */
-    bool keeps_data_offline;
-    bool adds_only_here; /* `added` is new in the explained run, but not more frequent in all */
-    bool single_voter;   /* the fix leaves the cluster with one voter */
-    /* On the original seed, the runs with and without the fix cannot be compared: one of the
-     * scenario's faults no longer fired with the fix, or a run gave no result. */
-    bool other_faults;
-    /* On the original seed, a fault misses the leader with the fix, so only other seeds count. */
-    bool other_roles;
-    /* `seeds` counts the reruns in which the problem occurred, with or without the fix. It leaves
-     * out the repeat of the original run, and reruns that skip forcing the first leader (see
-     * judge_fix). `better` counts those of the `seeds` reruns in which the fix helped. */
-    uint32_t seeds, better;
-    /* For the sign test: how many of those reruns had the harm itself without the fix, and how many
-     * had it on either side. Of the latter, the fix changed `wins` and `losses` by a tenth. */
-    uint32_t harmed, pairs, wins, losses;
-    /* the median over those reruns of the quantity to reduce, with the fix and without it */
-    uint64_t median, median_before;
-    struct reading median_reading, median_reading_before; /* the same for a missed limit */
-    uint64_t json_median, json_median_before;             /* the same of score.json_size */
-    uint64_t changes, changes_before; /* leader changes, summed over all trials */
-};
-
-/* The everyday operations that a change of settings must also get through. */
-enum routine { ROUTINE_ROLLING_RESTART, ROUTINE_CRASH, ROUTINE_COUNT };
-
-/* What a fix costs in such an operation. It is zero if the operation was not run. */
-struct routine_cost {
-    uint32_t harms; /* a bit per harm that occurs only with the fix */
-    uint64_t wait_before_ns,
-        wait_ns; /* medians of the entry of score.fault_waits_ns that grows most */
-};
-
 /* A candidate fix. It belongs to the string scope. */
 struct fix {
     const struct fix_kind *kind, *second; /* `second` is NULL unless this is a pair of fixes */
-    /* For `kind` and `second`: a hash of the setting that is undone, or 0. Fixes that undo
-     * different settings count as different kinds. */
-    uint64_t undone, second_undone;
+    /* A hash of the setting that is undone, or 0. Fixes that undo different settings count as
+     * different kinds. */
+    uint64_t undone;
     struct trial_variant variant;
     /* Only for a reaction to a fault: the same steps late in that fault, and the longest_outage_ns
      * until then, or 0 if no outage is in progress then. */
@@ -128,8 +73,6 @@ struct fix {
     uint64_t waited_ns;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
     const char *does, *condition;
-    const char *summary;           /* with `assumes_plan`: the instruction without its "If ..." */
-    const char *both_instructions; /* of a pair: `does` without the reasons */
     /* how to apply the fix in the real system's own terms: a setting or command, such as
      * "pre-vote = true"; empty if unknown */
     const char *own;
@@ -138,28 +81,9 @@ struct fix {
     bool assumes_plan;  /* the fix applies only if a crash was planned downtime */
     bool names_version; /* `own` names another version, not a setting */
     bool by_command;    /* an operator's command transfers leadership or configures autopilot */
-    /* True if the fix must never be rated as a complete cure. Such a fix relies on luck, for
-     * example that no network partition happens again. Or it only changes a timer to hide or
-     * shorten the harm. */
-    bool only_mitigates;
-    bool shortens;     /* the fix shortens a timeout after which a leader counts as lost */
-    bool lengthens;    /* the fix lengthens the election timeout */
-    bool is_setting;   /* the fix changes the configuration and gives up no protection */
-    bool ends_now;     /* an operator applies the fix after the harm has begun */
-    bool works;        /* the reruns show that the fix reduces the harm, whatever it costs */
-    bool helps;        /* the fix works, and will be advised */
-    bool unchecked;    /* the fix works, but a run that checks its cost gave no result */
-    bool undoes_cause; /* `condition` is named as a cause */
-    struct routine_cost routines[ROUTINE_COUNT];
-    /* why the fix makes the scenario worse across seeds, or NULL */
-    const char *loss;
-    const char *fatal_zone;   /* a zone whose failure the fix's layout does not survive, or NULL */
-    const char *misses;       /* an objective or check that the fix makes worse, or NULL */
-    bool misses_check;        /* `misses` names a check in "expect" */
-    struct strs still_misses; /* objectives that are missed with and without the fix */
-    bool misses_limit_elsewhere; /* another seed still misses the objective that is the subject */
-    struct strs breaks;          /* passed checks that the fix fails on their bad side */
-    struct fix_result judgement;
+    bool shortens;      /* the fix shortens a timeout after which a leader counts as lost */
+    bool lengthens;     /* the fix lengthens the election timeout */
+    bool is_setting;    /* the fix changes the configuration and gives up no protection */
 };
 
 /* Returns true if two fixes are of one kind. Of a pair, only the first fix is compared. */
@@ -168,42 +92,11 @@ static inline bool is_same_kind_of_fix(const struct fix *a, const struct fix *b)
     return a->kind == b->kind && a->undone == b->undone;
 }
 
-static inline bool includes_kind(const struct fix *fix, const struct fix_kind *kind,
-                                 uint64_t undone)
-{
-    return (fix->kind == kind && fix->undone == undone) ||
-           (fix->second == kind && fix->second_undone == undone);
-}
-
-/* Like is_same_kind_of_fix, but compares both fixes of a pair. */
-static inline bool fixes_share_a_kind(const struct fix *a, const struct fix *b)
-{
-    return includes_kind(a, b->kind, b->undone) ||
-           (b->second && includes_kind(a, b->second, b->second_undone));
-}
-
-/* Returns true if the fix gets a number in the advice. */
-static inline bool is_advised(const struct fix *fix)
-{
-    return fix->helps && !(fix->traits & HINDSIGHT);
-}
-
-static inline bool adds_harm_to_routine(const struct fix *fix)
-{
-    return fix->routines[ROUTINE_ROLLING_RESTART].harms || fix->routines[ROUTINE_CRASH].harms;
-}
-
-/* Returns true if a wait at least doubles, and then exceeds a second. */
-static inline bool wait_doubles(uint64_t before_ns, uint64_t after_ns)
-{
-    return after_ns > NS_PER_S && after_ns >= 2 * before_ns;
-}
-
 /* An object of the scenario that holds settings, such as cluster.raft or an action's "set". */
 struct settings_object {
     const char *path;
     const cJSON *json;
-    enum settings_owner { OF_CLUSTER, OF_NODE, OF_ELECTOR, OF_CLIENT } owner;
+    enum settings_owner { OF_CLUSTER, OF_NODE, OF_ELECTOR } owner;
 };
 
 /* The candidate fixes for one scenario. */
@@ -235,9 +128,9 @@ const char *fix_instruction(const struct fix *fix);
 const char *fix_reason(const struct fix *fix);
 /* Returns the drawbacks of a fix or of both fixes of a pair, or "". */
 const char *fix_price(const struct fix *fix);
-/* Appends and returns a fix that combines two others. `second` must have been listed for the
- * scenario with `first` applied. */
-struct fix *fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
+/* Returns a fix that combines two others. `second` must have been listed for the scenario with
+ * `first` applied. */
+struct fix pair_of_fixes(const struct fix *first, const struct fix *second);
 
 /* Returns true if one fix would override a value that the other sets. */
 bool fixes_set_same_key(const struct fix *first, const struct fix *second);
@@ -288,11 +181,13 @@ void propose_timer_fixes(struct fixes *fixes);
 void propose_snapshot_fixes(struct fixes *fixes);
 void propose_topic_fixes(struct fixes *fixes);
 void propose_client_fixes(struct fixes *fixes);
+void propose_client_retry_fixes(struct fixes *fixes);
 void propose_membership_fixes(struct fixes *fixes);
 void propose_procedure_fixes(struct fixes *fixes);
 void propose_fault_removals(struct fixes *fixes);
-/* Proposes to remove one timeline entry, whose fault is named `cause`. */
-void propose_preventing_fault(struct fixes *fixes, const struct item *entry, const char *cause);
+/* Returns what prevents the entry's fault, such as "Use faster, healthy disks", or NULL. Only
+ * fixes->scenario and fixes->run are read. */
+const char *fault_remedy(const struct fixes *fixes, const struct item *entry);
 
 /* ---- the settings that the user wrote (written.c) ---- */
 
@@ -315,6 +210,8 @@ void propose_undoing_settings(struct fixes *fixes);
  * (timers.c). */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of);
+/* Adds the changes that make every Raft client use only the leader (clients.c). */
+void send_clients_to_leader(const struct fixes *fixes, struct trial_variant *variant);
 /* Makes the fix add `count` non-voting brokers (members.c). Returns false if a rerun would overrate
  * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
