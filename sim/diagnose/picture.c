@@ -592,6 +592,8 @@ static cJSON *outages_to_json(const struct drawing *drawing)
         ADD_ITEM(list, OBJECT(KEY("startup", (bool)(i == 0 && incident->begins_cold)),
                               KEY("at", json_number(at_us)),
                               KEY_OR_NULL(outage->after, "end", json_number(end_us)),
+                              KEY_IF(outage->before && outage->after, "length",
+                                     outage_length_text(incident, outage)),
                               KEY("cause", logged_cause_label(incident, outage)),
                               KEY("leader",
                                   json_node(drawing, outage->after ? outage->after->leader : 0)),

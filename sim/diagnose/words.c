@@ -52,12 +52,16 @@ uint64_t elapsed_ns(struct time_range from, struct time_range to)
     return midpoint_ns(to) > midpoint_ns(from) ? midpoint_ns(to) - midpoint_ns(from) : 0;
 }
 
-/* Formats the time between two events, such as "951 ms" or "about 1 s". */
+static int elapsed_decimals(struct time_range from, struct time_range to)
+{
+    return meaningful_decimals((from.high_ns - from.low_ns + to.high_ns - to.low_ns) / 2);
+}
+
+/* Formats the time between two events, such as "951 ms" or "about 12 s". */
 static const char *elapsed_text(struct time_range from, struct time_range to)
 {
     uint64_t ns = elapsed_ns(from, to), unit;
-    uint64_t uncertain_ns = (from.high_ns - from.low_ns + to.high_ns - to.low_ns) / 2;
-    int decimals = meaningful_decimals(uncertain_ns);
+    int decimals = elapsed_decimals(from, to);
     uint64_t count = round_to_decimals(ns, decimals, &unit);
     return str("%s%s", count ? IF(decimals < 3, "about ") : "less than ",
                str_span(max_u64(count, 1) * (NS_PER_S / unit)));
@@ -97,13 +101,19 @@ bool is_length_uncertain(const struct incident *incident, const struct logged_ou
 
 const char *outage_length_text(const struct incident *incident, const struct logged_outage *outage)
 {
-    if (!is_length_uncertain(incident, outage))
-        return elapsed_text(leader_loss_time(outage), next_leader_time(incident, outage));
-    uint64_t least_s = outage->least_ns / NS_PER_S,
-             most_s = (outage->most_ns + NS_PER_S - 1) / NS_PER_S;
-    const char *most = str_duration(most_s * NS_PER_S);
-    return least_s ? str("%s to %s", str_duration(least_s * NS_PER_S), most)
-                   : str("at most %s", most);
+    const struct time_range lost = leader_loss_time(outage),
+                            elected = next_leader_time(incident, outage);
+    uint64_t ns = elapsed_ns(lost, elected);
+    /* Rounded to whole seconds, an outage of 1.1 s could read as "about 2 s". */
+    bool is_too_short_to_round = outage->before && outage->after &&
+                                 !elapsed_decimals(lost, elected) && ns >= NS_PER_S / 2 &&
+                                 ns < 5 * NS_PER_S;
+    if (!is_length_uncertain(incident, outage) && !is_too_short_to_round)
+        return elapsed_text(lost, elected);
+    uint64_t step_ns = is_length_uncertain(incident, outage) ? NS_PER_S : NS_PER_S / 2;
+    uint64_t least_ns = outage->least_ns / step_ns * step_ns;
+    const char *most = str_duration((outage->most_ns + step_ns - 1) / step_ns * step_ns);
+    return least_ns ? str("%s to %s", str_duration(least_ns), most) : str("at most %s", most);
 }
 
 /* Returns when the leader was lost, as a range if that is uncertain by more than 2 s. */

@@ -558,7 +558,30 @@ static struct box longest_of_run(const struct results *results, enum result_kind
     if (partitions->convergence.longest.ms > times.longest.ms)
         times = partitions->convergence;
     return longest_of(count, times.longest,
-                      count ? "until the nodes follow a new leader" : "no election was timed");
+                      count ? "until all reachable nodes follow the new leader"
+                            : "no election was timed");
+}
+
+/* Describes the box of a single run that has no failover. */
+static const char *calm_convergence_caption(const struct results *results)
+{
+    return JOIN("; ", IF(results_per_run(results, RESULT_CONVERGENCE).count, "of the cold start"),
+                unconverged_count(results_leaders_of(results, NULL)));
+}
+
+static const char *run_churn_caption(const struct results *results)
+{
+    const struct leader_results *raft = &results->raft;
+    if (!results->topics)
+        return JOIN("; ",
+                    IF(results->failed_terms.total, "%s with no winner",
+                       str_count(results->failed_terms.total)),
+                    str_counted(raft->changes.total, "leader change"));
+    if (churned_leaders(results) == raft)
+        return str("of the %s", results->controller ? "controller" : "Raft group");
+    return JOIN("; ", "of partitions",
+                IF(raft->changes.total, "%s%s", leader_prefix(results, raft),
+                   str_counted(raft->changes.total, "change")));
 }
 
 void results_add_boxes_json(const struct results *results, cJSON *object)
@@ -566,8 +589,12 @@ void results_add_boxes_json(const struct results *results, cJSON *object)
     cJSON *list = cJSON_AddArrayToObject(object, "results");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct box box = {results_main_value(results, kind), results_caption(results, kind)};
-        if (results->runs == 1 && kind != RESULT_CHURN && results_main_failover(results))
+        if (results->runs == 1 && kind == RESULT_CHURN)
+            box.caption = run_churn_caption(results);
+        else if (results->runs == 1 && results_main_failover(results))
             box = longest_of_run(results, kind);
+        else if (results->runs == 1 && kind == RESULT_CONVERGENCE)
+            box.caption = calm_convergence_caption(results);
         ADD_ITEM(list,
                  OBJECT(KEY("what", result_name(kind)), KEY("value", box.value),
                         KEY("caption", box.caption), KEY("text", results_text(results, kind))));

@@ -4,20 +4,20 @@ import {execFileSync} from 'node:child_process';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {after, before} from 'node:test';
+import {after, afterEach, before} from 'node:test';
 import {pathToFileURL} from 'node:url';
-import {chromium} from 'playwright-core';
+import {launch} from './browser.js';
 
-export const {RAFTSIM, CHROMIUM} = process.env, top = new URL('../..', import.meta.url);
+export const {RAFTSIM} = process.env, top = new URL('../..', import.meta.url);
 export let browser;
 export let folder;
 
 before(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raftsim-pages-'));
-  /* If a frame has its own process, Chromium may send it a click that comes right after a scroll and was meant for the
-   * page around it. */
-  browser = await chromium.launch({executablePath: CHROMIUM, args: ['--disable-site-isolation-trials']});
+  browser = await launch();
 });
+const opened = [];
+afterEach(() => Promise.all(opened.splice(0).map(page => page.close())));
 after(async () => {
   await browser?.close();
   rmSync(folder, {recursive: true});
@@ -26,7 +26,7 @@ after(async () => {
 /* Runs `raftsim plot` on the scenario, and returns the URL of the page that it wrote. */
 export function plot(scenario, ...flags) {
   const words = execFileSync(RAFTSIM, ['plot', scenario, '--out', folder, ...flags],
-    {cwd: top, encoding: 'utf8', env: {...process.env, PATH: '/nowhere'}}); // This PATH hides gnuplot.
+    {cwd: top, encoding: 'utf8', stdio: 'pipe', env: {...process.env, PATH: '/nowhere'}}); // This PATH hides gnuplot.
   return pathToFileURL(words.split('\n')[0]).href;
 }
 
@@ -59,6 +59,7 @@ function recordCanvasCalls() {
  * dialogs and requests for other URLs. */
 export async function open(url, options = {}) {
   const page = await browser.newPage({viewport: {width: 1280, height: 900}, reducedMotion: 'reduce', ...options});
+  opened.push(page);
   page.wrong = [];
   page.on('console', message => page.wrong.push(message.text()));
   page.on('pageerror', error => page.wrong.push(error.message));

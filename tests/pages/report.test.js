@@ -7,11 +7,11 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {after, before, test} from 'node:test';
 import {pathToFileURL} from 'node:url';
-import {chromium} from 'playwright-core';
+import {launch} from './browser.js';
 import {judgePage} from './legible.js';
 import {fewOrAll} from './thorough.js';
 
-const {RAFTSIM, CHROMIUM, SHOTS} = process.env, top = new URL('../..', import.meta.url);
+const {RAFTSIM, SHOTS} = process.env, top = new URL('../..', import.meta.url);
 const scenarios = {'leader-crash': 10000, 'half-link': 100, 'cloudflare-2020': 100, 'kraft-broker-crash': 50,
   'kraft-zone-lost': 50};
 const waitTiles = {'leader-crash': [], 'half-link': ['Client wait'], 'cloudflare-2020': ['Client wait'],
@@ -21,7 +21,7 @@ let browser, folder;
 
 before(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raftsim-reports-'));
-  browser = await chromium.launch({executablePath: CHROMIUM});
+  browser = await launch();
 });
 after(async () => {
   await browser?.close();

@@ -2,6 +2,7 @@
  * campaigns. */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
@@ -290,8 +291,12 @@ static void add_focus_json(const struct page_source *source, cJSON *tree)
                                    KEY("end", microseconds_json(time.to_ns)))),
              KEY_IF(limit.words, "limit",
                     shape_json(limit.time.from_ns, limit.time.to_ns, limit.words)));
+    bool is_about_elections =
+        focus->kinds & (SYMPTOMS_OF(COLD_START) | SYMPTOMS_OF(LEADER) | SYMPTOMS_OF(PARTITION) |
+                        SYMPTOMS_OF(TERM) | SYMPTOMS_OF(ELECTION));
     if (focus->words && !has_bar)
         ADD_KEYS(tree, KEY("focus", ADD_KEYS(shape_json(focus->from_ns, focus->to_ns, focus->words),
+                                             KEY("aboutElections", is_about_elections),
                                              KEY_IF(focus->of_loss, "lost",
                                                     microseconds_json(focus->to_ns)))));
 }
@@ -383,8 +388,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
 {
     const struct run *run = source->report->run;
     struct head head = run_head(source->report);
-    if (head.judgement.word != JUDGED_PASS && !source->report->live)
-        head.ran = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
+    head.ran += strlen(run->scenario->name) + strlen(": "); /* the name is the page's heading */
     findings_add_caveat(&head.findings, unfired_actions_text(run));
     struct explain explain = *source->explain;
     explain.below_head = true;
@@ -393,7 +397,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     explain.pictured =
         focus->routine_wait.check && focus->subject.check ? &(struct subject){0} : &focus->subject;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
-             KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
+             KEY("settings", scenario_subject(run->scenario, "", DOC_HTML)),
              KEYS_OF(head_to_json(&head)));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
@@ -416,6 +420,15 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
                               KEY("text", describe_objective_value(&answers.items[i]))));
 }
 
+static void add_wait_box_json(const struct results *results, cJSON *tree)
+{
+    if (results->waits.count)
+        ADD_KEYS(tree, KEY("wait", OBJECT(KEY("what", results_wait_name(results)),
+                                          KEY("value", result_time_text(results->waits.longest)),
+                                          KEY("caption", JOIN("; ", "the longest",
+                                                              results_failures_text(results))))));
+}
+
 cJSON *page_data_json(const struct page_source *source)
 {
     cJSON *tree = cJSON_CreateObject();
@@ -423,6 +436,7 @@ cJSON *page_data_json(const struct page_source *source)
     add_objectives_json(source->report->run, tree);
     const struct results results = results_of_run(source->report->run);
     results_add_boxes_json(&results, tree);
+    add_wait_box_json(&results, tree);
     add_broken_rule(source, tree);
     picture_add_names(tree);
     add_nodes_json(source, tree);

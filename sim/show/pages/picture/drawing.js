@@ -38,7 +38,7 @@ function computeLayout(scene, width) {
   const {facts} = scene.run, {g} = scene, narrow = width < 600, count = facts.nodes.length;
   g.font = nameFont(narrow);
   const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)),
-    ...[...partitionRows(scene), ...narrow ? [] : symptomRows(scene)].map(({name}) => .75 * widthOf(g, name)));
+    ...[...partitionRows(scene), ...narrow ? [] : symptomRows(scene)].map(({name}) => (narrow ? .85 : .75) * widthOf(g, name)));
   const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
   g.font = BOLD;
   const focusLines = facts.focus ? wrapText(g, facts.focus.words, width - left - 16) : [];
@@ -143,15 +143,16 @@ function drawOutagePhases(scene, outage) {
   const y = scene.size.bars + ROW + 1;
   let from = outage.at;
   outage.parts.forEach(([words, to], i) => {
-    const at = visibleRange(scene, from, to), long = formatDuration(to - from);
+    const isEstimate = i === 0 && /about|to|at most|less than/.test(outage.length ?? '');
+    const at = visibleRange(scene, from, to), long = isEstimate ? '' : formatDuration(to - from);
     from = to;
     if (!at) return;
     const on = fillBox(scene, i % 2 ? 'part' : 'part-2', [at[0], y, Math.max(1, at[1] - at[0] - 1), ROW - 1]);
-    const full = `${long} ${words}`, label = {texts: [full], ys: [y + 12], colour: 'ink'};
+    const full = `${long} ${words}`.trim(), label = {texts: [full], ys: [y + 12], colour: 'ink'};
     const inside = {...label, x: (at[0] + at[1]) / 2, align: 'center', within: at, on};
     labelLater(scene, () => placeLabel(scene, inside) ||
       (i === outage.parts.length - 1 && placeLabel(scene, {...label, x: at[1] + 1, reach: 2})) ||
-      placeLabel(scene, {...inside, texts: [long]}));
+      (long && placeLabel(scene, {...inside, texts: [long]})));
     scene.hits.push({box: [at[0], y, at[1], y + ROW], say: full});
   });
 }
@@ -197,7 +198,11 @@ const FOCUS_LINE = 15;
 const hasPassed = facts => facts.verdict === 'PASS';
 const focusHeight = lines => lines.length && (lines.length + 1) * FOCUS_LINE;
 const limitHeight = ({run}) => run.facts.limit ? ROW + 2 : 0;
-const symptomRows = ({run}) => run.facts.symptoms ?? [];
+const repeatsFocus = ({shapes}, {focus}) => shapes.length === 1 && focus?.words.endsWith(`: ${shapes[0].words}`);
+const repeatsOutages = ({name, shapes}, facts) => name === 'writes' && shapes.every(({at, end}) =>
+  facts.outages.some(outage => outage.partitions && outage.at <= at && end <= (outage.end ?? facts.end)));
+const symptomRows = ({run: {facts}}) =>
+  facts.shownSymptoms ??= (facts.symptoms ?? []).filter(row => !repeatsFocus(row, facts) && !repeatsOutages(row, facts));
 const symptomRowTop = (scene, i) => scene.size.rowsTop - (symptomRows(scene).length - i) * (ROW + 2);
 const limitTop = scene => symptomRowTop(scene, 0) - limitHeight(scene);
 
@@ -348,6 +353,22 @@ function drawServingFlag(scene, x, y) {
   addLabel(scene, {texts: ['serves clients'], x: x + 12, ys: [y - 17, y - 23], reach: 20, within: [x, Infinity], colour: 'tell'});
 }
 
+/* Draws a dot at the time of a vote. Its label must touch the dot, or it would seem to belong to another message. */
+function drawVote(scene, i, x, y) {
+  const {g, ink, size, run: {facts, records}} = scene, {name} = facts.nodes[records.peer[i] - 1], RADIUS = 3;
+  g.fillStyle = ink.yes;
+  g.beginPath();
+  g.arc(x, y, RADIUS, 0, 7);
+  g.fill();
+  occupyAround(scene, x, y, RADIUS);
+  const label = {texts: [...size.narrow ? [] : [`votes for ${name}`], `\u2713 ${name}`], ys: [y + 4], reach: 10,
+    on: THIN_LANE, font: BOLD, colour: 'yes'};
+  labelLater(scene, () => {
+    const box = placeLabel(scene, {...label, x: x + RADIUS + 1}) ?? placeLabel(scene, {...label, x: x - RADIUS - 1, align: 'right'});
+    if (box) scene.hits.push({box, record: i});
+  });
+}
+
 /* Draws the symbol or label of trace event `i`, and makes it clickable. Draws nothing unless the event is a crash, a
  * won election, a disconnection, the start of serving or a vote for another node. */
 function drawEventMark(scene, i) {
@@ -374,14 +395,7 @@ function drawEventMark(scene, i) {
   } else if (kind === kinds.serving) {
     drawServingFlag(scene, x, y);
   } else if (kind === kinds.voted && records.peer[i] && records.peer[i] !== node) {
-    const name = facts.nodes[records.peer[i] - 1].name;
-    const label = {x: x + 4, ys: [y + 4], within: [x + 4, Infinity], on: THIN_LANE, font: BOLD, colour: 'yes'};
-    labelLater(scene, () => {
-      const box = (!scene.size.narrow && placeLabel(scene, {...label, texts: [`votes for ${name}`], reach: 86})) ||
-        placeLabel(scene, {...label, texts: [`\u2713 ${name}`], reach: scene.size.narrow ? 86 : 36});
-      if (box) scene.hits.push({box, record: i});
-    });
-    return;
+    drawVote(scene, i, x, y);
   } else {
     return;
   }
@@ -449,17 +463,23 @@ function drawLogLines(scene) {
 
 /* ---- messages ---- */
 
+/* Returns true if the message was in flight for seconds, and far longer than usual, as when TCP resends it after a
+ * fault. Only the end of its arrow is drawn unless it is selected, because many such arrows would cover the lanes. */
+function isHeldUp({run: {records}, scale}, i) {
+  return records.at[i] - records.at[records.cause[i]] > Math.max(2e6, 50 * scale.usual);
+}
+
 /* Returns [x1, y1, x2, y2] of a message's arrow from the sender's lane to the receiver's lane. The arrow of a lost
- * message ends before it reaches the receiver. */
+ * message ends before it reaches the receiver, and near the time at which it was sent: TCP may give it up minutes later. */
 function arrowEnds(scene, i) {
   const {records, kinds} = scene.run, sent = records.cause[i], lost = records.kind[i] === kinds.lost;
   const from = records.node[sent], to = records.peer[sent];
   const down = scene.lanes[to] - scene.lanes[from], way = down > 0 ? 1 : -1;
   const y1 = laneY(scene, from) + way * 11, y2 = laneY(scene, to) - way * 11;
   const x1 = timeToX(scene, records.at[sent]), x2 = timeToX(scene, records.at[i]);
-  if (!lost) return [x1, y1, x2, y2];
+  if (!lost) return isHeldUp(scene, i) && !isHighlighted(scene, i) ? [Math.max(x1, x2 - 20), y2 - way * 18, x2, y2] : [x1, y1, x2, y2];
   const part = Math.abs(down) > 1 ? .88 : .7;
-  return [x1, y1, Math.max(x2, x1) + 10, y1 + (y2 - y1) * part];
+  return [x1, y1, Math.min(Math.max(x2, x1), x1 + 30) + 10, y1 + (y2 - y1) * part];
 }
 
 /* Returns the key in `ink` of the colour for the message of the send event `sent`. */
@@ -518,13 +538,15 @@ function labelPriority(scene, i) {
 }
 
 /* Labels the arrow of trace event `i` if there is room; a lost message is labelled as lost. The set `labelled` collects
- * the broadcasts that have a label, so that their other arrows get none unless highlighted. */
+ * the broadcasts and the links with losses that have a label, so that their other arrows get none unless highlighted. */
 function labelArrow(scene, i, labelled) {
   const {run, size} = scene, {records, kinds} = run, sent = records.cause[i];
   const [x1, y1, x2, y2] = arrowEnds(scene, i), words = messageLabels(run, i);
   if (records.kind[i] === kinds.lost) {
     const why = size.narrow ? [] : [`lost: ${run.facts.words[records.word[i]]}`];
-    placeLabel(scene, {texts: [...why, 'lost'], x: x2 + 6, ys: [y2 + 4], reach: 3, colour: 'no'});
+    const link = `lost ${records.node[sent]} ${records.peer[sent]} ${records.word[i]}`;
+    if ((!labelled.has(link) || isHighlighted(scene, i)) &&
+      placeLabel(scene, {texts: [...why, 'lost'], x: x2 + 6, ys: [y2 + 4], reach: 3, colour: 'no'})) labelled.add(link);
     return;
   }
   const once = `${words[0]} ${records.node[sent]} ${records.at[sent]}`; // Label a broadcast only once.

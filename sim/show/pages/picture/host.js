@@ -135,6 +135,7 @@ function showRefusal(refusal) {
 }
 
 function connectToPlayground(scene) {
+  $('judgement').after($('results'));
   const click = act => enqueueClick(scene, act).then(showRefusal);
   $('crash-leader').onclick = () => click(() => actOnLeader(scene, 'crash'));
   $('write').onclick = () => click(() => actOnLeader(scene, 'propose'));

@@ -161,16 +161,28 @@ function nearestOutage(facts, period) {
 const withFaults = (period, {faults}) => faults.reduce(
   ({at, end}, fault) => ({at: Math.min(at, fault.at), end: Math.max(end, fault.end ?? fault.at)}), period);
 
+/* Returns true if the outage is an election that would be too small to read in a view of the whole period. A
+ * period that is about several elections or a loss of data must be seen whole. */
+function isSliverOf({scale}, outage, focus) {
+  const width = ({at, end}) => scale.place(end) - scale.place(at);
+  return !focus.aboutElections && !focus.lost && !outage.startup && !outage.stall && outage.end !== null &&
+    outage.end > focus.at && outage.at < focus.end && width(outage) < width(focus) / 3;
+}
+
 /* Shows the period that the page's text is about, with the explanation of the outage that overlaps it most. */
 function showSubject(scene) {
   const {scale, run: {facts}} = scene, {subject, focus, outages} = facts, period = focus ?? subject;
   const [nearest, overlap] = nearestOutage(facts, subject), outage = outages[nearest];
   showOutage(scene, nearest, false);
   if (!focus && outage.at <= subject.at && subject.end <= (outage.end ?? facts.end)) return;
+  if (focus && isSliverOf(scene, outage, focus)) return;
   const {at, end} = overlap < 0 && hasPassed(facts) ? withFaults(period, facts) : period;
   const from = overlap < 0 ? at : Math.min(at, outage.session?.[1] ?? outage.at);
   const shifted = (time, units) => scale.time(scale.place(time) + units * scale.usual);
   showWithLimit(scene, Math.max(0, shifted(from, -4)), shifted(Math.min(end, facts.end), 4), false);
+  const [{startup, end: started}] = outages; // A sliver of the start-up would seem to belong to the period.
+  if (startup && started !== null && started < from)
+    moveView(scene, Math.max(scene.view.from, (scale.place(started) + scale.place(from)) / 2), scene.view.to, false);
   const spansOthers = outages.some(other => other.end !== null && other.end > period.at && other.end < outage.at);
   if (overlap < 0 || spansOthers || (outage.startup && outage.end !== null && outage.end < period.end)) $('which').textContent = 'verdict';
   if (overlap < 0) {
@@ -195,8 +207,9 @@ function showInstant(scene, time, glides) {
 function fillTable(scene, body, items, rowOf) {
   const FIRST = 12, add = list => body.append(...list.map(item => {
     const [hash, first, ...cells] = rowOf(item), row = element('tr'), cell = element('td');
-    cell.append(element('button', first, {className: 'link', onclick: () => navigateTo(scene, hash)}));
+    cell.append(element('button', first, {className: 'link', onclick: () => revealInPicture(scene, hash)}));
     row.append(cell, ...cells.map(text => element('td', text)));
+    if (cells.length === 1) row.lastChild.colSpan = body.parentElement.rows[0].cells.length - 1;
     return row;
   }));
   body.replaceChildren();
@@ -211,15 +224,25 @@ function fillTable(scene, body, items, rowOf) {
   body.parentElement.after(more);
 }
 
+/* Returns a row for each outage. Partitions that lost their leaders together get a row for each next leader. */
+function outageRows(facts) {
+  return facts.outages.flatMap((outage, i) => (outage.handovers ?? [outage]).map(part => [
+    outage.at, outageFragment(facts, i), formatClock(outage.at),
+    origin !== null && part.end === null ? 'no end is logged' : outageLength(facts, {...part, at: outage.at}),
+    part.cause || (outage.startup ? 'start-up' : ''), outage.stall ? '' : facts.nodes[part.leader - 1]?.name ?? 'none']));
+}
+
+/* Returns a row for each wait and each period of failed requests. The words have the length of a wait; its bar may be
+ * longer, because it merges waits that overlap. */
+function waitRows(facts) {
+  return (facts.symptoms ?? []).filter(row => !repeatsOutages(row, facts)).flatMap(({name, shapes}) => shapes
+    .filter(({at, end}) => end > at)
+    .map(({at, end, words}) => [at, `at=${at}us`, formatClock(at), name === 'failed' ? `${words}, until ${formatClock(end)}` : words]));
+}
+
 function fillOutageAndCampaignTables(scene) {
   const {facts} = scene.run, name = node => node ? facts.nodes[node - 1].name : 'none';
-  const waits = symptomRows(scene).flatMap(({shapes}) => shapes).filter(({at, end}) => end > at)
-    .map(({at, end, words}) => [at, `at=${at}us`, formatClock(at), formatDuration(end - at), words, '']);
-  const outages = facts.outages.map((outage, i) => [outage.at, outageFragment(facts, i),
-    formatClock(outage.at),
-    origin !== null && outage.end === null ? 'no end is logged' : formatDuration((outage.end ?? facts.end) - outage.at),
-    outage.cause || (outage.startup ? 'start-up' : ''), outage.stall ? '' : name(outage.leader)]);
-  fillTable(scene, $('outages'), [...outages, ...waits].sort(([a], [b]) => a - b), row => row.slice(1));
+  fillTable(scene, $('outages'), [...outageRows(facts), ...waitRows(facts)].sort(([a], [b]) => a - b), row => row.slice(1));
   fillTable(scene, $('campaigns'), facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;
     return [`record=${findCampaignEvent(scene.run, campaign)}`, formatClock(at), name(node),
@@ -269,19 +292,40 @@ function navigateTo(scene, place) {
   if (showFragment(scene, place)) setUrlFragment(place);
 }
 
-/* If `text` is a time, jumps to that time. Otherwise jumps to the next event whose description matches every word of
- * `text`. */
+/* Like navigateTo, for a link that may be far below the picture. */
+function revealInPicture(scene, place) {
+  navigateTo(scene, place);
+  const {top, height} = scene.canvas.getBoundingClientRect();
+  if (inPlayground || top < document.querySelector('.player').offsetHeight || top + height > innerHeight)
+    scene.canvas.scrollIntoView({block: 'start'});
+}
+
+/* Returns the indexes of the trace events whose description has the words of `text`. A word matches the start of a
+ * word, but a node's name matches only that node. The words must come in their order, and are taken as a phrase if
+ * any event has that phrase. */
+function findSearchMatches({facts, records}, text) {
+  const split = words => words.toLowerCase().split(/[\s:,;()]+/).filter(Boolean), wanted = split(text);
+  const names = new Set(facts.nodes.map(({name}) => name.toLowerCase())), sentences = facts.sentences.map(split);
+  const fits = (word = '', start) => names.has(start) ? word.replace(/('s|\.)$/, '') === start : word.startsWith(start);
+  const inOrder = words => words.reduce((next, word) => next + (next < wanted.length && fits(word, wanted[next])), 0) === wanted.length;
+  const asPhrase = words => words.some((_, first) => wanted.every((start, i) => fits(words[first + i], start)));
+  for (const hasMatch of wanted.length ? [asPhrase, inOrder] : []) {
+    const matches = sentences.map(hasMatch), found = [];
+    for (let i = 0; i < records.count; i++) if (matches[records.sentence[i]]) found.push(i);
+    if (found.length) return found;
+  }
+  return [];
+}
+
+/* If `text` is a time, jumps to that time; a bare number means seconds. Otherwise jumps to the next matching event. */
 function jumpToSearchMatch(scene, text) {
-  const {records, facts} = scene.run, wanted = text.toLowerCase().split(/\s+/).filter(Boolean);
-  if (parseTime(text) !== null) return navigateTo(scene, `at=${text.replace(/\s/g, '')}`);
-  const fits = facts.sentences.map(sentence => {
-    const words = sentence.toLowerCase().split(/[\s:,()]+/);
-    return wanted.length > 0 && wanted.every(start => words.some(word => word.startsWith(start)));
-  });
-  const found = [];
-  for (let i = 0; i < records.count; i++) if (fits[records.sentence[i]]) found.push(i);
-  const next = Math.max(0, found.findIndex(i => i > scene.chosen));
-  $('found').textContent = found.length ? `${next + 1} of ${found.length}` : 'not found';
+  const time = /^\s*\d+(\.\d+)?\s*$/.test(text) && origin === null ? `${text}s` : text;
+  if (parseTime(time) !== null) {
+    $('found').textContent = parseTime(time) > scene.run.facts.end ? `the run ends at ${formatClock(scene.run.facts.end)}` : '';
+    return navigateTo(scene, `at=${time.replace(/\s/g, '')}`);
+  }
+  const found = findSearchMatches(scene.run, text), next = Math.max(0, found.findIndex(i => i > scene.chosen));
+  $('found').textContent = found.length ? `${next + 1} of ${found.length}` : text.trim() && 'not found';
   return found.length ? navigateTo(scene, `record=${found[next]}`) : undefined;
 }
 
@@ -329,10 +373,20 @@ function handleClick(scene, hit, x) {
   return seek(scene, xToTime(scene, Math.max(x, scene.size.left)));
 }
 
-function makeResultTile({what, value, caption, text}) {
+function makeResultTile({what, value, caption}) {
   const tile = element('li');
-  tile.append(element('b', what), ...inPlayground ? [element('strong', value), element('span', caption, {title: text})] : [element('span', text)]);
+  tile.append(element('b', what), element('strong', value), element('span', caption));
   return tile;
+}
+
+/* Shows the legend's entries for the bars that this run has, each in the colour and height of its bar. */
+function fillLegend({facts}) {
+  const looks = new Set(facts.nodes.flatMap(({lane}) => lane.map(([, number]) => facts.looks[number])));
+  for (const entry of document.querySelectorAll('[data-look]')) {
+    const {look} = entry.dataset;
+    entry.hidden = !looks.has(look);
+    Object.assign(entry.firstChild.style, {background: `var(--${COLOURS[look]})`, height: `${(HEIGHTS[look] ?? BAND) * .6}px`});
+  }
 }
 
 /* Links back to the table from which this run was opened. */
@@ -361,7 +415,7 @@ function showVerdictAndResults({facts}) {
   $('notes').hidden = !facts.notes?.length;
   fillExplanationList($('head'), facts.head ?? []);
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
-  $('results').replaceChildren(...(facts.results ?? []).map(makeResultTile));
+  $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(makeResultTile));
   $('gist').textContent = facts.gist;
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;
@@ -394,7 +448,9 @@ function listenToToolbar(scene) {
   };
   $('find').onkeydown = event => {
     if (event.key === 'Enter') jumpToSearchMatch(scene, event.target.value);
+    if (event.key === 'Escape') scene.canvas.focus({preventScroll: true});
   };
+  $('find').oninput = () => { $('found').textContent = ''; };
   return does;
 }
 
@@ -460,6 +516,7 @@ function loadRun(scene, run) {
   assignFaultRows(scene);
   resizeCanvases(scene);
   showVerdictAndResults(run);
+  fillLegend(run);
   fillOutageAndCampaignTables(scene);
   makeCluster(scene, target => openWhatIf(scene, target));
   if (facts.subject) showSubject(scene);

@@ -16,8 +16,8 @@ function drawLeaderAndIsr(scene, row, y) {
     if (!at || at[1] - at[0] < .3) continue;
     const names = inSync.map(name).join(' '), who = leader ? `${name(leader)} leads` : 'no leader';
     const words = [`${who}, in sync: ${names || 'none'}`, `${who}, ${inSync.length} in sync`, who];
-    const on = fillBox(scene, leader ? 'cut' : 'part', [at[0], y, Math.max(1, at[1] - at[0] - 1), PARTITION - 4]);
-    addLabel(scene, {texts: words, x: at[0] + 3, ys: [y + 12], within: at, on, colour: leader ? 'on-cut' : 'ink'});
+    const on = fillBox(scene, leader ? 'led' : 'part', [at[0], y, Math.max(1, at[1] - at[0] - 1), PARTITION - 4]);
+    addLabel(scene, {texts: words, x: at[0] + 3, ys: [y + 12], within: at, on, colour: 'ink'});
     scene.hits.push({box: [at[0], y, at[1], y + PARTITION - 4], weak: true,
       say: `${row.name}: ${words[0]}, from ${formatClock(from)}`});
   }

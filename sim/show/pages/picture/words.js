@@ -132,11 +132,18 @@ function outageName({outages, partitions}, i) {
   return outages[i].startup ? 'start-up' : `${kindOf(outages[i])} ${alike.indexOf(outages[i]) + 1} of ${alike.length}`;
 }
 
+/* An outage of real logs brings its `length` in words, because its start may be an estimate. */
+function outageLength(facts, {at, end, length, partitions}) {
+  const bound = end === null ? 'at least ' : partitions > 1 ? 'up to ' : '';
+  return length ?? bound + formatDuration((end ?? facts.end) - at);
+}
+
 /* Returns the wordings of an outage that have its cause, and those that have only its length. */
-function outageLabels(run, {at, end, cause, partitions, stall, state}) {
+function outageLabels(run, outage) {
+  const {end, cause, partitions, stall, state} = outage;
   /* If real logs show no end of the outage, state no duration: a node whose log is missing may have become leader. */
   if (origin !== null && end === null) return {causes: [`${cause}; no leader is logged after it`], lengths: ['no leader is logged']};
-  const long = (partitions > 1 ? 'up to ' : '') + formatDuration((end ?? run.facts.end) - at);
+  const long = outageLength(run.facts, outage);
   const many = partitions > 1 ? `${partitions} partitions` : 'a partition';
   /* A stall ends with the partition's first acknowledgement, so a single producer may wait longer. */
   if (stall) return {causes: [`${cause} for ${long}`], lengths: [`writes stalled for ${long}`, long]};

@@ -1,0 +1,115 @@
+/* Tests what a reader who is new to raftsim takes from a run's page: the first screen, and that each fact is stated
+ * once and in the right place. tests/pages/run runs this file. */
+import assert from 'node:assert/strict';
+import {execFileSync, spawnSync} from 'node:child_process';
+import {readFileSync, readdirSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {test} from 'node:test';
+import {fileURLToPath, pathToFileURL} from 'node:url';
+import {RAFTSIM, drawnTexts, folder, open, plot, text, top} from './pictures.js';
+
+const PHONE = {viewport: {width: 390, height: 660}};
+
+function plotOwn(name, scenario) {
+  const file = join(folder, `${name}.json`);
+  writeFileSync(file, JSON.stringify(scenario));
+  return plot(file);
+}
+
+const longFault = node => ({duration: '110s', cluster: {nodes: 3, raft: {preset: 'etcd-3.6'}}, clients: [{propose: {every: '100ms'}}],
+  timeline: [{at: '20s', do: 'isolate', node, for: '70s'}], objectives: {'client.failed_share': '<= 1%'}});
+
+const rowsOf = (page, body) => page.locator(`${body} tr`).evaluateAll(rows => rows.map(row => [...row.cells].map(cell => cell.textContent)));
+
+test('partitions that lose their leader together each show their own next leader and duration', async () => {
+  const rows = await rowsOf(await open(plot('kraft-broker-crash')), '#outages');
+  assert.deepEqual(rows.filter(row => /crashed/.test(row[2])).map(([, long, what, next]) => [what.split(':')[0], long, next]),
+    [['orders/4', '8.05 s', 'n1'], ['orders/1', '7.9 s', 'n3']]);
+  for (const row of rows) assert.equal(row.slice(1).join(' ').match(/[\d.]+ m?s\b/g).length, 1, `${row} has one duration`);
+});
+
+test('on a phone the first screen has the verdict and lanes, and a click on any time brings the picture back', async () => {
+  const page = await open(plot('split-vote'), PHONE), pictureTop = async () => (await page.locator('#picture').boundingBox()).y;
+  const third = (await drawnTexts(page)).find(({words, x}) => words === 'n3' && x === 2);
+  assert.ok((await page.locator('#verdict').boundingBox()).y < 100 && await pictureTop() + third.y < PHONE.viewport.height);
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+  for (const section of await page.locator('.below section:has(.link)').all()) {
+    const link = section.locator('.link').last();
+    await link.click();
+    assert.ok(Math.abs(parseFloat(await text(page, '#clock')) - parseFloat(await link.innerText())) < .001);
+    assert.ok(await pictureTop() >= 0 && await pictureTop() < 150);
+  }
+});
+
+test('a vote is drawn at its time, with its label beside it', async () => {
+  const page = await open(`${plot('split-vote')}#outage=1`, PHONE);
+  await page.locator('#find').fill('n4 votes for n2');
+  await page.keyboard.press('Enter');
+  assert.match(await text(page, '#clock'), /^2\.093/);
+  await page.keyboard.press('Escape');
+  const labels = await drawnTexts(page), lane = labels.find(({words, x}) => words === 'n4' && x === 2).y;
+  const x = (await page.locator('#cursor').boundingBox()).x + 1 - (await page.locator('#picture').boundingBox()).x;
+  const label = labels.find(({words, y}) => words === '\u2713 n2' && Math.abs(y - lane) < 3);
+  assert.ok(Math.min(Math.abs(label.left - x), Math.abs(label.left + label.width - x)) < 20, `${label.left} is far from ${x}`);
+});
+
+test('the search takes a bare number as seconds, keeps the order of words, and forgets "not found"', async () => {
+  const page = await open(plot('split-vote')), search = words => page.locator('#find').fill(words).then(() => page.keyboard.press('Enter'));
+  await search('nobody says this');
+  await search('2.1');
+  assert.deepEqual([await text(page, '#clock'), await text(page, '#found')], ['2.1000 s', '']);
+  await search('votes for n2');
+  assert.match(await text(page, '#why .chosen'), /votes for n2/);
+  await search('1h');
+  assert.match(await text(page, '#found'), /^the run ends at 4\.\d+ s$/);
+  await page.keyboard.press('Escape');
+  await page.keyboard.press('p');
+  assert.equal(await text(page, '#which'), 'start-up');
+});
+
+test('a run with a fault of 70 s opens on its election, and has one count and one end of the failed requests', async () => {
+  const page = await open(plotOwn('long-fault', longFault('leader'))), words = (await drawnTexts(page)).map(label => label.words);
+  assert.ok(words.includes('would you vote for me?') && words.some(label => /^votes for n\d$/.test(label)), words);
+  const [banner, ...others] = words.filter(label => /requests .*failed/.test(label));
+  const [, end, count] = /to ([\d.]+) s: (\d+) requests/.exec(banner);
+  assert.deepEqual(others, []);
+  assert.match(await text(page, '#outages'), new RegExp(`\\s${count} requests of the client failed, until ${end}0 s`));
+});
+
+test('messages that TCP holds during a long fault draw no fan of arrows', async () => {
+  const page = await open(plotOwn('long-isolation', longFault('follower')));
+  await page.keyboard.press('0');
+  await drawnTexts(page);
+  const arrows = await page.evaluate(() => globalThis.arrows);
+  assert.ok(arrows.length > 20);
+  assert.deepEqual(arrows.filter(([x1, , x2]) => x2 - x1 > 60), []);
+});
+
+test('each tile makes one statement, and the legend names the bars that the run has', async () => {
+  const page = await open(plot('split-vote'));
+  assert.deepEqual(await page.locator('#results li').evaluateAll(tiles => tiles.map(tile => [...tile.children].map(part => part.textContent))), [
+    ['Convergence', '320 ms', 'until all reachable nodes follow the new leader'],
+    ['Term churn', '3 terms', '1 with no winner; 1 leader change'],
+    ['Failover', '298 ms', 'from losing a leader until one works']]);
+  assert.match(await text(page, '.key'), /leader\s+asks for votes\s+follower/);
+});
+
+test('a run that warns has its settings once, below the picture, and its chart leaves the first boot out of the verdict', async () => {
+  const url = plotOwn('slow-boot', {duration: '200s', cluster: {nodes: 3, raft: {preset: 'etcd'}, startup: '45s'},
+    timeline: [{at: '100s', for: '1s', do: 'crash', node: ['leader', 'follower']}]});
+  const page = await open(url);
+  assert.match(await text(page, '#judgement'), /^WARN there was no working leader for 4\d(\.\d)? s$/);
+  assert.match(readFileSync(fileURLToPath(url).replace(/html$/, 'gp'), 'utf8'), /WARN +there was no working leader for 4\d(\.\d)? s['"]/);
+  assert.doesNotMatch(await text(page, '#head'), /slow-boot|heartbeat/);
+  assert.match(await text(page, '#settings'), /heartbeat/);
+});
+
+test('a page from logs gives an estimated outage the same range in its text, picture and table', async () => {
+  execFileSync('tar', ['xf', 'tests/logs/etcd.tar.xz', '-C', folder, 'history/etcd-3.6-1'], {cwd: top});
+  const logs = join(folder, 'history/etcd-3.6-1'), path = join(folder, 'estimated.html');
+  spawnSync(RAFTSIM, ['diagnose', ...readdirSync(logs).filter(name => name.endsWith('.log')).map(name => join(logs, name)), '--runs', '2', '--out', path]);
+  const page = await open(`${pathToFileURL(path)}#outage=1`), [, length] = /was elected (.*) later/.exec(await text(page, '#story'));
+  assert.match(length, /^[\d.]+ m?s to [\d.]+ s$/);
+  assert.ok((await drawnTexts(page)).some(({words}) => words.includes(length)));
+  assert.ok((await rowsOf(page, '#outages')).some(row => row[1] === length));
+});
