@@ -1,6 +1,10 @@
 /* Starts the browser that the tests run in: Firefox if BROWSER is "firefox", and otherwise Chromium. FIREFOX and
  * CHROMIUM name the programs. An ordinary Firefox is driven through WebDriver BiDi. package.json keeps playwright-core
  * at 1.64, because later versions need emulation.setMediaFeaturesOverride, which Firefox ESR 153 lacks. */
+import {copyFileSync, mkdtempSync, readdirSync, rmSync, statSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {setTimeout} from 'node:timers/promises';
 import {chromium, firefox} from 'playwright-core';
 
 export const inFirefox = process.env.BROWSER === 'firefox';
@@ -14,12 +18,29 @@ function preferReducedMotion() {
   globalThis.matchMedia = query => original(query === '(prefers-reduced-motion: reduce)' ? 'all' : query);
 }
 
+/* Stands in for the event "download", which the driver does not report for a blob. It waits for the saved file. */
+async function nextDownload(folder) {
+  for (const name of readdirSync(folder)) rmSync(join(folder, name));
+  for (let tries = 0; tries < 300; tries++) {
+    await setTimeout(100);
+    const [name, unfinished] = readdirSync(folder), path = name && join(folder, name);
+    if (name && !unfinished && !name.endsWith('.part') && statSync(path).size)
+      return {suggestedFilename: () => name, path: () => path, saveAs: other => copyFileSync(path, other)};
+  }
+  throw new Error('Firefox saved no file');
+}
+
 async function launchFirefox() {
-  const browser = await firefox.launch({channel: 'moz-firefox', executablePath: process.env.FIREFOX,
-    firefoxUserPrefs: {'dom.events.testing.asyncClipboard': true}}); // This replaces the clipboard's permissions.
+  const downloadsPath = mkdtempSync(join(tmpdir(), 'raftsim-downloads-'));
+  process.on('exit', () => rmSync(downloadsPath, {recursive: true, force: true}));
+  const browser = await firefox.launch({channel: 'moz-firefox', executablePath: process.env.FIREFOX, downloadsPath,
+    firefoxUserPrefs: {
+      'dom.events.testing.asyncClipboard': true, // This replaces the clipboard's permissions.
+      'ui.useOverlayScrollbars': 1}}); // As in Chromium, scrollbars take no room.
   const newPage = browser.newPage.bind(browser);
   browser.newPage = async (options = {}) => {
-    const page = await newPage({...options, permissions: undefined});
+    const page = await newPage({...options, permissions: undefined}), waitForEvent = page.waitForEvent.bind(page);
+    page.waitForEvent = (name, ...rest) => name === 'download' ? nextDownload(downloadsPath) : waitForEvent(name, ...rest);
     if (options.reducedMotion === 'reduce') await page.addInitScript(preferReducedMotion);
     return page;
   };

@@ -41,8 +41,8 @@ test('a report, a study, a comparison and an overview show their verdict and con
     await page.goto(pathToFileURL(join(folder, kind, 'index.html')).href);
     assert.deepEqual({...await page.evaluate(describeReport), errors}, {hasVerdict: true, fits: true, hasContent: true, errors: []}, kind);
   }
-  const names = () => page.locator('tbody tr:visible').allInnerTexts();
-  await page.locator('input[type=search]').fill('split');
-  assert.deepEqual((await names()).filter(name => name.includes('leader-crash')), []);
+  const firstRow = () => page.locator('tbody tr').first().innerText(), rows = new Set();
+  for (let clicks = 0; clicks < 2; clicks++) rows.add(await page.locator('thead th').first().click().then(firstRow));
+  assert.equal(rows.size, 2, 'a click on a heading sorts the overview');
   await page.close();
 });

@@ -5,6 +5,7 @@ import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {pathToFileURL} from 'node:url';
+import {needsChromium} from './browser.js';
 import {RAFTSIM, plot, drawnTexts, folder, open, findLabels, text} from './pictures.js';
 
 async function clickLabel(page, words) {
@@ -142,15 +143,16 @@ test('a search finds words and times', async () => {
   assert.equal(await text(page, '#found'), 'not found');
 });
 
-test('tables lead to an outage and to a candidate', async () => {
-  const page = await open(plot('scenarios/split-vote.json'));
+test('the table leads to an outage, whose timeline replaces that of the verdict', async () => {
+  const page = await open(plot('scenarios/split-vote.json')), ofVerdict = await text(page, '#story');
   await page.locator('#outages button').first().click();
-  assert.equal(await text(page, '#which'), 'start-up');
-  await page.locator('#campaigns button').last().click();
-  assert.match(await text(page, '#why .chosen'), /n3 asks for votes in term 3/);
+  assert.equal(await text(page, '#told'), 'What happened: start-up');
+  await page.locator('#outages button').last().click();
+  assert.equal(await text(page, '#story'), ofVerdict);
+  assert.ok(!await page.locator('#campaigns').isVisible());
 });
 
-test('phones, dark rooms and paper are served', async () => {
+test('phones, dark rooms and paper are served', needsChromium('dark mode or print mode'), async () => {
   const url = plot('scenarios/split-vote.json');
   const page = await open(url, {viewport: {width: 400, height: 800}, colorScheme: 'dark'});
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));

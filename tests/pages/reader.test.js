@@ -33,7 +33,7 @@ test('on a phone the first screen has the verdict and lanes, and a click on any 
   const third = (await drawnTexts(page)).find(({words, x}) => words === 'n3' && x === 2);
   assert.ok((await page.locator('#verdict').boundingBox()).y < 100 && await pictureTop() + third.y < PHONE.viewport.height);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-  for (const section of await page.locator('.below section:has(.link)').all()) {
+  for (const section of await page.locator('.below section:visible:has(.link)').all()) {
     const link = section.locator('.link').last();
     await link.click();
     assert.ok(Math.abs(parseFloat(await text(page, '#clock')) - parseFloat(await link.innerText())) < .001);

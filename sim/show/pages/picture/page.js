@@ -74,6 +74,25 @@ function fillExplanationList(list, told) {
   }));
 }
 
+/* Shows the page's one timeline, or hides it if it has no rows. A click on a row's time shows that moment. */
+function showTimeline(scene, heading, rows) {
+  $('told').textContent = rows.length ? heading : '';
+  fillExplanationList($('story'), rows);
+  for (const label of $('story').querySelectorAll('b')) {
+    const time = parseTime(label.textContent);
+    if (time !== null) label.replaceChildren(element('button', label.textContent, {className: 'link', onclick: () => showRowTime(scene, time)}));
+  }
+}
+
+/* A row's time is cut to milliseconds, so this moves the time cursor to the last event in that millisecond. The
+ * timeline stays, although the time may lie in another outage. */
+function showRowTime(scene, time) {
+  const [at = 0] = lastAtOrBefore(scene.events, time + 999) ?? [];
+  seek(scene, Math.max(at, time));
+  keepCursorInView(scene);
+  scrollToPicture(scene);
+}
+
 /* ---- safety violations ---- */
 
 const opensOnViolation = ({broken, focus}) => broken && (!focus || (focus.lost ?? focus.at) === broken.at);
@@ -92,7 +111,7 @@ function showViolation(scene) {
     $('why').append(element('p', words), makeEventList(scene, story),
       element('h2', 'What led to it'), told);
   } else {
-    $('why').append(element('p', facts.gist));
+    $('why').append(element('p', facts.findings));
   }
   $('why').scrollTop = 0;
   const back = units => scale.time(scale.place(broken.at) - units * scale.usual);
@@ -138,13 +157,13 @@ function showOutage(scene, i, glides) {
   /* Leave room to show the next leader. */
   const after = outage.partitions ? Math.max(span / 8, 2 * scale.usual) : 2 * scale.usual;
   showWithLimit(scene, from, scale.time(scale.place(end) + after), glides);
-  const name = outageName(facts, i), told = outage.told ?? facts.partitions?.told ?? [];
+  const name = outageName(facts, i);
   scene.outage = i;
   $('which').textContent = name;
   $('before').disabled = i === 0;
   $('after').disabled = i === facts.outages.length - 1;
-  $('told').textContent = told.length ? `What happened: ${name}` : '';
-  fillExplanationList($('story'), told);
+  if (isOutageOfVerdict(facts, i)) showVerdictTimeline(scene);
+  else showTimeline(scene, `What happened: ${name}`, outage.told ?? []);
   setCursor(scene, outage.at);
 }
 
@@ -156,6 +175,13 @@ function nearestOutage(facts, period) {
   const nearest = same >= 0 ? same : overlaps.reduce((best, overlap, i) => overlap > overlaps[best] ? i : best, 0);
   return [nearest, overlaps[nearest]];
 }
+
+function isOutageOfVerdict(facts, i) {
+  const [nearest, overlap] = facts.timeline?.length ? nearestOutage(facts, facts.subject) : [];
+  return i === nearest && overlap >= 0;
+}
+
+const showVerdictTimeline = scene => showTimeline(scene, 'What happened', scene.run.facts.timeline);
 
 /* Widens a period to include all faults. A short wait means little without them. */
 const withFaults = (period, {faults}) => faults.reduce(
@@ -185,10 +211,7 @@ function showSubject(scene) {
     moveView(scene, Math.max(scene.view.from, (scale.place(started) + scale.place(from)) / 2), scene.view.to, false);
   const spansOthers = outages.some(other => other.end !== null && other.end > period.at && other.end < outage.at);
   if (overlap < 0 || spansOthers || (outage.startup && outage.end !== null && outage.end < period.end)) $('which').textContent = 'verdict';
-  if (overlap < 0) {
-    $('told').textContent = '';
-    fillExplanationList($('story'), []);
-  }
+  if (overlap < 0) showVerdictTimeline(scene);
   setCursor(scene, focus?.lost ?? period.at);
 }
 
@@ -207,7 +230,11 @@ function showInstant(scene, time, glides) {
 function fillTable(scene, body, items, rowOf) {
   const FIRST = 12, add = list => body.append(...list.map(item => {
     const [hash, first, ...cells] = rowOf(item), row = element('tr'), cell = element('td');
-    cell.append(element('button', first, {className: 'link', onclick: () => revealInPicture(scene, hash)}));
+    const onclick = () => {
+      navigateTo(scene, hash);
+      scrollToPicture(scene);
+    };
+    cell.append(element('button', first, {className: 'link', onclick}));
     row.append(cell, ...cells.map(text => element('td', text)));
     if (cells.length === 1) row.lastChild.colSpan = body.parentElement.rows[0].cells.length - 1;
     return row;
@@ -243,7 +270,8 @@ function waitRows(facts) {
 function fillOutageAndCampaignTables(scene) {
   const {facts} = scene.run, name = node => node ? facts.nodes[node - 1].name : 'none';
   fillTable(scene, $('outages'), [...outageRows(facts), ...waitRows(facts)].sort(([a], [b]) => a - b), row => row.slice(1));
-  fillTable(scene, $('campaigns'), facts.campaigns, campaign => {
+  $('campaigns').closest('section').hidden = Boolean(facts.timeline); // Only real logs have no timeline with the votes.
+  fillTable(scene, $('campaigns'), facts.timeline ? [] : facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;
     return [`record=${findCampaignEvent(scene.run, campaign)}`, formatClock(at), name(node),
       prevote ? `${term}, pre-vote` : term, `${votes.length} (${needs} needed)`,
@@ -292,12 +320,11 @@ function navigateTo(scene, place) {
   if (showFragment(scene, place)) setUrlFragment(place);
 }
 
-/* Like navigateTo, for a link that may be far below the picture. */
-function revealInPicture(scene, place) {
-  navigateTo(scene, place);
-  const {top, height} = scene.canvas.getBoundingClientRect();
+/* The links below the picture may be so far down that their effect would not be seen. */
+function scrollToPicture({canvas}) {
+  const {top, height} = canvas.getBoundingClientRect();
   if (inPlayground || top < document.querySelector('.player').offsetHeight || top + height > innerHeight)
-    scene.canvas.scrollIntoView({block: 'start'});
+    canvas.scrollIntoView({block: inPlayground ? 'nearest' : 'start'});
 }
 
 /* Returns the indexes of the trace events whose description has the words of `text`. A word matches the start of a
@@ -416,7 +443,8 @@ function showVerdictAndResults({facts}) {
   fillExplanationList($('head'), facts.head ?? []);
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
   $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(makeResultTile));
-  $('gist').textContent = facts.gist;
+  $('findings').textContent = facts.findings;
+  $('findings').hidden = !facts.findings;
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;
 }
