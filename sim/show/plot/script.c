@@ -38,6 +38,8 @@ enum { TEXT_COLUMNS = 600 }; /* of a verdict or the focus, in all their lines */
 
 #define FAULT_COLOUR "#d55e00"
 #define FAULT_FILLING "solid 0.28"
+#define SYMPTOM_COLOUR "#f5d69f"
+#define SHORT_SYMPTOM_COLOUR "#a63c00"
 #define GREY "#555555"
 
 /* Campaigns are last: one of a pixel's width is not covered by what follows it. */
@@ -308,7 +310,7 @@ static void draw_symptom_row(const struct sheet *sheet, struct row_layout row, u
     put(sheet, PLOT_LEFT - 8, middle, symptom_row_name(row.next->kind), "right font ',10'");
     while (place_next_bar(&row)) {
         put_box(sheet, (struct pixel_box){row.bar.from, bottom - LINE + 2, row.bar.to, bottom - 2},
-                row.bar.to - row.bar.from > 4 ? "#f5d69f" : "#a63c00");
+                row.bar.to - row.bar.from > 4 ? SYMPTOM_COLOUR : SHORT_SYMPTOM_COLOUR);
         if (row.label.side != LABEL_NOWHERE)
             put(sheet, row.label.left,
                 middle - (row.label.side == LABEL_ABOVE ? LABEL_HEIGHT + 3 : 0), row.words,
@@ -515,6 +517,9 @@ static uint32_t legend_entries(const struct plot *plot, struct entry *entries)
     if (plot->fault_count)
         entries[count++] =
             (struct entry){"scenario action", FAULT_COLOUR, FAULT_COLOUR, 0.8, FAULT_FILLING};
+    if (plot->symptoms.count)
+        entries[count++] = (struct entry){"outage, wait or event (dark if short)", SYMPTOM_COLOUR,
+                                          SHORT_SYMPTOM_COLOUR, 0.8, "solid"};
     return count;
 }
 
@@ -534,7 +539,7 @@ static void put_entry(const struct sheet *sheet, uint32_t x, uint32_t y, const s
 /* Draws the legend, if `draw`; returns how many rows it has. */
 static uint32_t legend(const struct sheet *sheet, bool draw)
 {
-    struct entry entries[countof(order) + 1];
+    struct entry entries[countof(order) + 2];
     uint32_t count = legend_entries(sheet->plot, entries), rows = count > 0;
     for (uint32_t i = 0, x = MARGIN; i < count; i++) {
         uint32_t width = SWATCH + 6 + (uint32_t)label_width(entries[i].name, LABEL_POINTS) + 18;
