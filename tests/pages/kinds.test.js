@@ -1,4 +1,4 @@
-/* Opens each kind of page that raftsim writes, and tries its main jobs. tests/pages/run runs this file in Firefox. */
+/* Opens the main kinds of page that raftsim writes, and tries its main jobs. tests/pages/run runs this file in Firefox. */
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {join} from 'node:path';
@@ -42,7 +42,7 @@ test('a report, a study, a comparison and an overview show their verdict and con
     assert.deepEqual({...await page.evaluate(describeReport), errors}, {hasVerdict: true, fits: true, hasContent: true, errors: []}, kind);
   }
   const firstRow = () => page.locator('tbody tr').first().innerText(), rows = new Set();
-  for (let clicks = 0; clicks < 2; clicks++) rows.add(await page.locator('thead th').first().click().then(firstRow));
+  for (let clicks = 0; clicks < 2; clicks++) rows.add(await page.locator('thead button').first().click().then(firstRow));
   assert.equal(rows.size, 2, 'a click on a heading sorts the overview');
   await page.close();
 });

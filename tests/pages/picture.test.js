@@ -47,7 +47,7 @@ test('with partitions it opens on the worst outage of one', async () => {
   assert.equal(await text(page, '#which'), 'partition outage 1 of 1');
   assert.equal(words.filter(item => /^no leader for (7\.9|8\.05) s/.test(item)).length, 2);
   assert.ok(words.includes('no heartbeat reaches the controller for 9.75 s'), words);
-  assert.match(await text(page, '#story'), /27\.969 s\s+n2.s session expired[^]*n1 took over/);
+  assert.match(await text(page, '#story'), /27\.969 s\s+n2.s session expired[^]*n1 was elected/);
   assert.deepEqual(page.wrong, []);
 });
 
