@@ -15,6 +15,13 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
     const char *noun = wait->flow.kind == FLOW_READS ? "read" : "command";
     const char *length = str_span(wait_length_ns(wait));
     uint32_t client = wait->flow.number;
+    bool is_subject = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
+                      client == timeline->part.client;
+    /* The cold start has its own row. */
+    if (!is_subject && wait->first && !wait->open &&
+        belongs_to_cold_start(timeline->explain->run->measures, wait->flow,
+                              (struct interval){wait->from_ns, wait->to_ns}))
+        return;
     timeline_add_event(
         timeline,
         (struct timeline_event){
@@ -25,8 +32,8 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
             .repeat = str("client %u waited for a %s", client, noun),
             .length_ns = wait_length_ns(wait),
             .of_client = true,
-            .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
-                         client == timeline->part.client});
+            .essential = is_subject,
+            .notable = client == timeline->part.client});
 }
 
 /* Adds one row for the client's requests with this end that were under way in the period. The
@@ -199,8 +206,9 @@ static const char *data_loss_cause_text(const struct explain *explain)
 }
 
 /* Describes a harm that no trace event begins, or returns "". */
-static const char *harm_text(const struct explain *explain, enum harm_id id)
+static const char *harm_text(const struct timeline *timeline, enum harm_id id, struct run_part part)
 {
+    const struct explain *explain = timeline->explain;
     const struct run *run = explain->run;
     uint32_t node = run->account.signs[id].subject;
     if (id == HARM_apply_stalled) {
@@ -213,10 +221,10 @@ static const char *harm_text(const struct explain *explain, enum harm_id id)
                           name_of(explain, node))
                     : "From here on, some committed entries were not applied on any node";
     if (id == HARM_membership_lost)
-        return str(
-            "%s removed %s and never added it again, so it gets no entries and cannot be elected",
-            explain->cluster->nodes[node]->departure == DEPARTURE_DEAD ? "Autopilot" : "The leader",
-            name_of(explain, node));
+        return str("%s was removed for good, so it gets no entries and cannot be elected",
+                   name_of(explain, node));
+    if (id == HARM_backlog && part.partition == timeline->part.partition)
+        return str("For %s, most requests were slow", str_span(interval_length_ns(part.time)));
     return "";
 }
 
@@ -231,7 +239,7 @@ void timeline_add_figures(struct timeline *timeline)
                                          ? subject_of_harm(run, id).part
                                          : (struct run_part){0};
         if (part.kind && timeline_covers(timeline, part.time.from_ns))
-            timeline_require(timeline, part.time.from_ns, harm_text(explain, id));
+            timeline_require(timeline, part.time.from_ns, harm_text(timeline, id, part));
     }
     if (harms_have(run->account.harms, HARM_data_lost) &&
         !stream_find_loss(explain->cluster->stream) && !measured_count(explain, "produce.lost") &&
