@@ -594,6 +594,8 @@ static cJSON *outages_to_json(const struct drawing *drawing)
                               KEY_OR_NULL(outage->after, "end", json_number(end_us)),
                               KEY_IF(outage->before && outage->after, "length",
                                      outage_length_text(incident, outage)),
+                              KEY("estimated",
+                                  (bool)(outage->latest_ns > outage->earliest_ns + 10 * NS_PER_MS)),
                               KEY("cause", logged_cause_label(incident, outage)),
                               KEY("leader",
                                   json_node(drawing, outage->after ? outage->after->leader : 0)),

@@ -143,7 +143,7 @@ function drawOutagePhases(scene, outage) {
   const y = scene.size.bars + ROW + 1;
   let from = outage.at;
   outage.parts.forEach(([words, to], i) => {
-    const isEstimate = i === 0 && /about|to|at most|less than/.test(outage.length ?? '');
+    const isEstimate = i === 0 && outage.estimated; // Real logs may not show when the outage began.
     const at = visibleRange(scene, from, to), long = isEstimate ? '' : formatDuration(to - from);
     from = to;
     if (!at) return;
