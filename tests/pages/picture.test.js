@@ -9,8 +9,8 @@ import {needsChromium} from './browser.js';
 import {RAFTSIM, plot, drawnTexts, folder, open, findLabels, text} from './pictures.js';
 
 async function clickLabel(page, words) {
-  const [{x, y}] = await findLabels(page, words);
-  await page.locator('#picture').click({position: {x, y: y - 4}});
+  const [{x, y}] = await findLabels(page, words), box = await page.locator('#picture').boundingBox();
+  await page.mouse.click(box.x + x, box.y + y - 4); // A locator's click may scroll the page.
 }
 
 test('the picture opens on the longest outage, and says why two candidates tie', async () => {

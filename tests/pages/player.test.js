@@ -166,6 +166,7 @@ for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'l
     const [page, place] = await openWithClipboardAndTempDir(`${plot(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
     await page.locator('#ring .follower').first().click();
     const names = await checkOfferedFaults(page, place, at);
+    await page.evaluate(() => scrollTo(0, 0));
     const {x, y, width, height} = await page.locator('#ring .wire').first().boundingBox();
     await page.mouse.click(x + width / 2, y + height / 2);
     names.push(...await checkOfferedFaults(page, place, at));
