@@ -5,11 +5,12 @@ import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {pathToFileURL} from 'node:url';
+import {needsChromium} from './browser.js';
 import {RAFTSIM, plot, drawnTexts, folder, open, findLabels, text} from './pictures.js';
 
 async function clickLabel(page, words) {
-  const [{x, y}] = await findLabels(page, words);
-  await page.locator('#picture').click({position: {x, y: y - 4}});
+  const [{x, y}] = await findLabels(page, words), box = await page.locator('#picture').boundingBox();
+  await page.mouse.click(box.x + x, box.y + y - 4); // A locator's click may scroll the page.
 }
 
 test('the picture opens on the longest outage, and says why two candidates tie', async () => {
@@ -46,7 +47,7 @@ test('with partitions it opens on the worst outage of one', async () => {
   assert.equal(await text(page, '#which'), 'partition outage 1 of 1');
   assert.equal(words.filter(item => /^no leader for (7\.9|8\.05) s/.test(item)).length, 2);
   assert.ok(words.includes('no heartbeat reaches the controller for 9.75 s'), words);
-  assert.match(await text(page, '#story'), /27\.969 s\s+n2.s session expired[^]*n1 took over/);
+  assert.match(await text(page, '#story'), /27\.969 s\s+n2.s session expired[^]*n1 was elected/);
   assert.deepEqual(page.wrong, []);
 });
 
@@ -142,15 +143,16 @@ test('a search finds words and times', async () => {
   assert.equal(await text(page, '#found'), 'not found');
 });
 
-test('tables lead to an outage and to a candidate', async () => {
-  const page = await open(plot('scenarios/split-vote.json'));
+test('the table leads to an outage, whose timeline replaces that of the verdict', async () => {
+  const page = await open(plot('scenarios/split-vote.json')), ofVerdict = await text(page, '#story');
   await page.locator('#outages button').first().click();
-  assert.equal(await text(page, '#which'), 'start-up');
-  await page.locator('#campaigns button').last().click();
-  assert.match(await text(page, '#why .chosen'), /n3 asks for votes in term 3/);
+  assert.equal(await text(page, '#told'), 'What happened: start-up');
+  await page.locator('#outages button').last().click();
+  assert.equal(await text(page, '#story'), ofVerdict);
+  assert.ok(!await page.locator('#campaigns').isVisible());
 });
 
-test('phones, dark rooms and paper are served', async () => {
+test('phones, dark rooms and paper are served', needsChromium('dark mode or print mode'), async () => {
   const url = plot('scenarios/split-vote.json');
   const page = await open(url, {viewport: {width: 400, height: 800}, colorScheme: 'dark'});
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
