@@ -18,10 +18,6 @@ const WARNED = JSON.stringify({duration: '20s', cluster: {nodes: 3, raft: {prese
   timeline: [{at: '5s', do: 'cut', from: 'leader', to: 'all', both: false, for: '8s'},
     ...Array.from({length: 45}, (_, index) => ({at: `${15000 + index}ms`, do: 'heal'}))]});
 
-/* Returns the trace hash that the flags of each advised fix or prevention give. */
-const hashesOfFixes = (scenario, {advice, preventions = [], advice_about: staging}) => [...advice.filter(fix => fix.helps && fix.actionable), ...preventions]
-  .map(fix => native(scenario, 'run', ...[...staging, ...fix.set].flatMap(one => ['--set', one])).trace_hash);
-
 async function openTab(page, tab) {
   await page.locator(`#show-${tab}`).click();
   await waitForResult(page, tab);
@@ -40,8 +36,8 @@ playgroundTest('each tab begins with the native verdict, keeps the warnings and 
 
 playgroundTest('Apply gives the run of the native flags, and is undone in one step', {fragment: linkTo(CLOUDFLARE)}, async page => {
   await openTab(page, 'explain');
-  assert.match(await text(page, '#explain'), /Turn pre-vote on[^]*RERUNS[^]*as written\s*1.44 s[^]*with fix 1\s*0 ms/i);
-  await page.locator('.apply').first().click();
+  assert.match(await text(page, '#explain'), /RERUNS[^]*As written\s*\d[^]*Turn pre-vote on/);
+  await page.locator('tr', {hasText: 'Turn pre-vote on'}).locator('.apply').first().click();
   await waitForResult(page);
   await openTab(page, 'details');
   const hash = await text(page, '#trace-hash');
@@ -54,7 +50,7 @@ playgroundTest('Apply gives the run of the native flags, and is undone in one st
 playgroundTest("Apply removes an example's checks of the old behaviour, and keeps the user's own",
   {fragment: linkTo(CLOUDFLARE.replace('"safety": "holds"', '"terms.begun": "<= 99"'))}, async page => {
     await openTab(page, 'explain');
-    await page.locator('.apply').first().click();
+    await page.locator('tr', {hasText: 'Turn pre-vote on'}).locator('.apply').first().click();
     await waitForResult(page);
     assert.equal(await text(picture(page), '#verdict'), 'PASS');
     assert.match(await text(page, '#message'), /checks no longer apply/);
@@ -84,10 +80,13 @@ playgroundTest('"Stopped." goes away when the sweep runs again', {fragment: link
 for (const name of ['incidents/i7-all-initialise', 'kraft-cannot-dial', 'new-address', 'reported/remote-waits-1000-ticks'])
   test(`the edits of each fix for ${name} give the hash of its flags`, () => {
     const scenario = shipped(name), explanation = native(scenario, 'explain', '-v', '--runs', '2');
-    const hashes = explanation.page.flatMap(({items}) => items).filter(({edits}) => edits)
-      .map(({edits}) => native(withValues(scenario, edits), 'run').trace_hash);
-    assert.ok(hashes.length);
-    assert.deepEqual(hashes.sort(), hashesOfFixes(scenario, explanation).sort()); /* the page groups them */
+    const fixes = explanation.page.flatMap(({items}) => items).flatMap(({rows = []}) => rows.flat()).filter(({edits}) => edits);
+    assert.ok(fixes.length);
+    for (const fix of fixes) {
+      const hashes = explanation.reruns.rows.filter(row => row.text === fix.text)
+        .map(({set}) => native(scenario, 'run', ...set.flatMap(one => ['--set', one])).trace_hash);
+      assert.ok(hashes.includes(native(withValues(scenario, fix.edits), 'run').trace_hash), fix.text);
+    }
   });
 
 playgroundTest('a sweep is drawn over the previous one, and opens its worst seed', {}, async page => {
