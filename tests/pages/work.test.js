@@ -41,9 +41,9 @@ playgroundTest('opening a row or an example can be undone, and the row stays out
   await typeOver(page, '"seed"', '   "seed"');
   const editedRow = await editorText(page), otherRow = await openRow(page, 1);
   assert.equal(page.url(), PAGE);
-  await page.locator('#shipped').selectOption('welcome');
+  await page.locator('#shipped').selectOption('split-vote');
   await waitUntilIdle(page);
-  assert.equal(await linkedText(page), WELCOME);
+  assert.equal(await linkedText(page), SPLIT_VOTE);
   for (const wanted of [otherRow, editedRow, row]) assert.deepEqual([await undo(page), page.url()], [wanted, PAGE]);
   assert.equal(await undo(page), INVALID);
   assert.deepEqual([await undo(page), await linkedText(page)], [SPLIT_VOTE, SPLIT_VOTE]);
