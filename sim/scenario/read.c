@@ -183,7 +183,7 @@ const struct field scenario_fields[] = {
      .example = "[{\"every\": \"10s\", \"do\": \"crash\", \"node\": \"random\", \"for\": \"2s\"}]",
      .role = KEY_FAULT},
     {PART("without_repair", read_no_repair, "without_repair",
-          "repeats a rerun without the repair; `run -v` prints the values"),
+          "repeats a rerun without the repair; the details of a run give the values"),
      .example = "{\"from\": \"7s\"}", .role = KEY_FAULT},
     {PART("until", read_until, "until",
           "ends the run early, at a given record, after the \"failover\", or once the cluster has "
