@@ -558,8 +558,7 @@ static struct box longest_of_run(const struct results *results, enum result_kind
     if (partitions->convergence.longest.ms > times.longest.ms)
         times = partitions->convergence;
     return longest_of(count, times.longest,
-                      count ? "until all reachable nodes follow the new leader"
-                            : "no election was timed");
+                      count ? "until the nodes follow a new leader" : "no election was timed");
 }
 
 /* Describes the box of a single run that has no failover. */

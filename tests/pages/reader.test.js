@@ -88,7 +88,7 @@ test('messages that TCP holds during a long fault draw no fan of arrows', async 
 test('each tile makes one statement, and the legend names the bars that the run has', async () => {
   const page = await open(plot('split-vote'));
   assert.deepEqual(await page.locator('#results li').evaluateAll(tiles => tiles.map(tile => [...tile.children].map(part => part.textContent))), [
-    ['Convergence', '320 ms', 'until all reachable nodes follow the new leader'],
+    ['Convergence', '320 ms', 'until the nodes follow a new leader'],
     ['Term churn', '3 terms', '1 with no winner; 1 leader change'],
     ['Failover', '298 ms', 'from losing a leader until one works']]);
   assert.match(await text(page, '.key'), /leader\s+asks for votes\s+follower/);

@@ -289,6 +289,10 @@ static bool place_next_bar(struct row_layout *row)
     /* Above a mere tick, the label would seem to belong to a neighbour. */
     if (row->label.side == LABEL_ABOVE && !row->is_alone && bar.to - bar.from < LINE)
         row->label.side = LABEL_NOWHERE;
+    /* The words of the focus already describe its own bar. */
+    if (plot->focus.words && own->from_ns == plot->focus.from_ns &&
+        own->to_ns == plot->focus.to_ns && own->count == 1 && plot->focus.kinds == 1U << own->kind)
+        row->label.side = LABEL_NOWHERE;
     row->drawn_to = bar.to;
     row->taken_to =
         fmax(bar.to, row->label.side == LABEL_NOWHERE ? row->taken_to : row->label.right);
