@@ -61,25 +61,33 @@ struct subject subject_to_explain(const struct run *run)
 
 /* ---- the part of the run ---- */
 
-/* Every failover makes clients wait a little longer than it takes, so a wait counts only beyond
- * LONG_WAIT_NS. The loss of a controller stops no client, so it counts only if nothing else does.
- */
+/* Every failover makes clients wait somewhat longer than it takes, so a wait counts half, and a
+ * short one not at all. The loss of a controller stops no client, so it counts only if nothing else
+ * does. */
 static struct run_part longest_outage(const struct run *run)
 {
     const uint32_t subjects = OUTAGES_OF_SERVICE & ~(has_controller(run) ? OUTAGES_OF(LEADER) : 0);
     struct run_part longest = {0};
     uint64_t most_ns = 0;
     for (struct outage one = {0}; outage_next(run->measures, subjects, &one);) {
-        uint64_t usual_ns = 1U << one.subject & OUTAGES_OF_LEADERS ? 0 : LONG_WAIT_NS;
+        bool is_wait = !(1U << one.subject & OUTAGES_OF_LEADERS);
+        uint64_t weight_ns = outage_length_ns(&one) / (is_wait ? 2 : 1);
         if ((one.cold_start && one.ending != ENDED_NEVER) ||
-            outage_length_ns(&one) < most_ns + usual_ns)
+            (longest.kind && weight_ns <= most_ns) ||
+            (is_wait && outage_length_ns(&one) < LONG_WAIT_NS))
             continue;
-        most_ns = outage_length_ns(&one) - usual_ns + 1;
+        most_ns = weight_ns;
         longest = outage_part(run->measures, &one);
     }
-    return longest.kind ? longest
-                        : longest_outage_part(run->measures, OUTAGES_OF(LEADER), NULL,
-                                              (struct interval){0, NS_MAX});
+    if (longest.kind)
+        return longest;
+    /* A request that queued is in no list of outages. */
+    const struct metric_ref wait = metric_named("client.wait_ms");
+    longest = measure_part(run->measures, &wait, 0, (struct value){0});
+    if (longest.kind == PART_REQUEST && interval_length_ns(longest.time) >= LONG_WAIT_NS)
+        return longest;
+    return longest_outage_part(run->measures, OUTAGES_OF(LEADER), NULL,
+                               (struct interval){0, NS_MAX});
 }
 
 /* Returns 1 + the partition that a client of a topic waited for most in the part. */

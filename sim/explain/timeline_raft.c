@@ -55,11 +55,15 @@ static void add_lost_leader(struct timeline *timeline, uint32_t index)
     const struct explain *explain = timeline->explain;
     const struct episode *outage = &explain->page.episodes[index];
     const struct lost_leader *former = &explain->watch->lost_leaders[index];
-    bool was_heard = former->runs && former->role == RAFT_LEADER &&
-                     former->heard_ns > outage->begin_ns + explain->cluster->shortest_timeout_ns;
-    timeline_add(timeline, outage->begin_ns,
-                 IF(was_heard, "%s kept sending %s until %s", name_of(explain, outage->lost),
-                    leader_heartbeat_noun(explain), str_at(former->heard_ns)));
+    bool was_heard = former->heard_ns > outage->begin_ns + explain->cluster->shortest_timeout_ns &&
+                     (outage->outcome != OUTCOME_ELECTED || former->heard_ns < outage->elected_ns);
+    const char *heard =
+        str("%s until %s", leader_heartbeat_noun(explain), str_at(former->heard_ns));
+    const char *lost = name_of(explain, outage->lost);
+    if (was_heard && former->paused && outage->outcome != OUTCOME_RESUMED)
+        timeline_add(timeline, outage->begin_ns, str("After its pause, %s sent %s", lost, heard));
+    else if (was_heard && former->runs && (former->leads || outage->cause == CAUSE_REMOVAL))
+        timeline_add(timeline, outage->begin_ns, str("%s kept sending %s", lost, heard));
     timeline_add(timeline, outage->begin_ns, late_heartbeat_text(explain, index));
     add_delays(timeline, delays_of_lost_leader(explain, index), outage->begin_ns,
                fault_causing_outage(explain, outage));
@@ -76,7 +80,7 @@ static const char *outage_end_text(const struct explain *explain, const struct e
 }
 
 /* A stall that the leader outlasts is one row. Only the main outage has details without -v. */
-static void add_outage(struct timeline *timeline, uint32_t index)
+static void add_outage_start(struct timeline *timeline, uint32_t index)
 {
     const struct explain *explain = timeline->explain;
     const struct episode *outage = &explain->page.episodes[index];
@@ -100,9 +104,18 @@ static void add_outage(struct timeline *timeline, uint32_t index)
     timeline_add_event(timeline, loss);
     if (index && has_details)
         add_lost_leader(timeline, index);
+}
+
+static void add_outage_end(struct timeline *timeline, uint32_t index)
+{
+    const struct explain *explain = timeline->explain;
+    const struct episode *outage = &explain->page.episodes[index];
+    const char *noun = leader_noun(explain);
+    uint64_t length_ns = outage_duration_ns(explain->run, outage);
+    bool is_main = index == timeline->outage;
     if (outage->outcome == OUTCOME_RESUMED)
         return;
-    if (has_details)
+    if (is_main || !is_brief(explain))
         add_delays(timeline, delays_of_new_leader(explain, index), outage->elected_ns, NULL);
     bool is_failover = index && outage->outcome == OUTCOME_ELECTED;
     timeline_add_event(
@@ -165,7 +178,7 @@ static bool is_routine(const struct timeline *timeline, const struct campaign *c
     if (!is_brief(explain) || !campaign->won)
         return false;
     if (campaign->prevote)
-        return campaign->ended_ns - campaign->at_ns < explain->cluster->shortest_timeout_ns / 4;
+        return campaign->ended_ns - campaign->at_ns < explain->cluster->shortest_timeout_ns;
     return campaign->episode != NO_EPISODE && campaign->episode != timeline->outage &&
            explain->page.episodes[campaign->episode].term == campaign->term;
 }
@@ -345,10 +358,13 @@ void timeline_add_raft_events(struct timeline *timeline)
     add_steady_leader(timeline);
     for (uint32_t i = 0; i < timeline->explain->page.episode_count; i++)
         if (shows_outage(timeline, i))
-            add_outage(timeline, i);
+            add_outage_start(timeline, i);
     add_quorum_losses(timeline);
     add_memberships(timeline);
     add_campaigns(timeline);
+    for (uint32_t i = 0; i < timeline->explain->page.episode_count; i++)
+        if (shows_outage(timeline, i))
+            add_outage_end(timeline, i);
     add_lock_failures(timeline);
     add_snapshots(timeline);
     if (!is_brief(timeline->explain))

@@ -10,7 +10,8 @@
 
 enum {
     BRIEF_ROWS = 10,
-    OPTIONAL_ROWS_MIN = 3, /* these are shown however many rows are required */
+    BRIEF_BYTES = 750,     /* about 14 lines in a terminal */
+    OPTIONAL_ROWS_MIN = 2, /* these are shown however many rows are required */
     FOLDED_MIN = 3,
     VERBOSE_FOLDED_MIN = 21
 };
@@ -126,12 +127,18 @@ static struct row *next_row_to_show(struct row *rows, size_t count)
 /* Fills the room that the required rows leave. One row alone is never left out. */
 static void choose_rows(struct row *rows, size_t count)
 {
-    size_t required = 0;
-    for (size_t i = 0; i < count; i++)
+    size_t required = 0, bytes = 0;
+    for (size_t i = 0; i < count; i++) {
         required += rows[i].shown;
-    size_t room = max_u64(BRIEF_ROWS, required + OPTIONAL_ROWS_MIN);
-    for (size_t shown = required; shown < min_u64(room, count); shown++)
-        next_row_to_show(rows, count)->shown = true;
+        bytes += rows[i].shown ? strlen(rows[i].text) : 0;
+    }
+    for (size_t shown = required; shown < count; shown++) {
+        if (shown >= required + OPTIONAL_ROWS_MIN && (shown >= BRIEF_ROWS || bytes >= BRIEF_BYTES))
+            break;
+        struct row *row = next_row_to_show(rows, count);
+        row->shown = true;
+        bytes += strlen(row->text);
+    }
     for (size_t i = 0; i < count; i++)
         rows[i].shown |= (!i || rows[i - 1].shown) && (i + 1 == count || rows[i + 1].shown);
 }

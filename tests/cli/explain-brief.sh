@@ -24,15 +24,15 @@ explain_generated_scenario kraft-4.3 crash
 holds "a fault is named once, in words and with its line" eval 'says_once "b1 crashed (line 22)" && says_once "(line"'
 holds "the timeline runs from the crash to the first acknowledgement" \
     says_like "b1 crashed .* 40.8[0-9]* s b1's session expired.* was elected.* A write was acknowledged"
-tells "the suggested instant is in the partition's outage" "--at 36444ms"
+holds "the suggested instant is in the partition's outage" says_like "--at 364[0-9]{2}ms"
 
 sed -n '/^<!-- file mine.json/,/^```$/{/^[{ }]/p; /^```$/q}' docs/tutorial.md >"$folder/mine.json"
 run_explain mine.json --seed 6
 holds "the tutorial's worst seed fits a screen" fits_screen_and_suggests_v
-holds "its table has the split vote and the winner" says_like "CAMPAIGNS .* the vote was split .* term 3 3 of 5 won"
-holds "connections and the versions that reconnect slowly are left out" lacks -E "CONNECTIONS|longer to reconnect"
+holds "its timeline has the split vote and the winner" says_like "The vote of term 2 was split .* term 3, and won with 3 of 5"
+holds "connections and the versions that reconnect slowly are left out" lacks -E "lost a connection|longer to reconnect"
 run_explain mine.json --seed 6 -v
-tells "-v has them, the table and the voters" CONNECTIONS "cluster.raft.version=X.Y.Z" "node round votes result" "won with 3 of 5 ("
+tells "-v has them, and the voters" "was held up for" "cluster.raft.version=X.Y.Z" "won with 3 of 5 ("
 
 run_explain "$PWD/scenarios/incidents/i6-persist-after-send.json"
 tells "a broken rule keeps its evidence" "the safety rule" "<- broken here"
@@ -52,13 +52,13 @@ explain_timeline()
     run_explain s.json
 }
 explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "23.7s", "do": "crash", "node": "leader"}'
-tells "an outage that outlasts the duration counts in full" "lost its leader twice, for a total of 2.63 s"
+tells "a PASS has the timeline of its longest outage" "The leader n3 crashed" "after 1.61 s without one"
 run_explain s.json --set duration=200s --set 'timeline=[{"at": "4s", "do": "pause", "node": "all", "for": "150s"},
     {"at": "199s", "do": "loss", "probability": "99%"}]'
-tells "an outage that never ends is shown" "The last outage began at 199.059 s" "never had a working leader again"
-tells "  and a longer one is named" "The longest outage, from 4.000 s, took 150 s"
+tells "an outage that never ends is shown" "199.059 s The leader n3 stopped" "The run ended, after 23.2 s without a working leader."
+tells "  and so is a longer one that adds to the total" "n3 resumed 150 s later"
 explain_timeline '{"at": "4s", "do": "isolate", "node": "follower"}'
-tells "a follower's failed campaigns are shown instead of the first election" "FAILED CAMPAIGNS"
+tells "a follower's failed campaigns are one row" "n2 asked for pre-votes without success 11 times"
 explain_timeline '{"at": "4s", "do": "block-dial", "from": "n2", "both": true, "by": "certificate"}, {"at": "5s", "do": "restart", "node": "n2"}'
 tells "the reason for failed connections is named" "the certificate was rejected"
 explain_timeline '{"at": "4s", "do": "partition", "sides": [["n1", "n2"], ["n3"]], "one_way": true}, {"at": "4s", "do": "crash", "node": "n1"}'
@@ -66,22 +66,22 @@ tells "a one-way partition has its direction" "from n1 and n2 to n3"
 run_explain "$PWD/scenarios/kraft-data-disk-hangs.json"
 tells "a hung disk is named as the place where writes waited" "For 20 s, writes waited for b1's disk"
 
-# ---- the summary is about the outage in the headline ----
+# ---- the timeline is about the outage in the verdict ----
 
 etcd='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "2ms"}'
 plan fatal '{"duration": "30s", '"$etcd"', "timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "3s"},
  {"at": "29.5s", "do": "crash", "node": ["n1", "n2", "n3"]}]}'
 run_explain fatal.json
-tells "an outage that never ends comes before a longer one" "The last outage began at 29.500 s" "--at 32372ms"
+tells "an outage that never ends comes before a longer one" "TIMELINE 29.500 s n1, n2 and n3 crashed" "--at 32372ms"
 holds "  and a longer run is not offered as the fix" lacks duration
 run_explain fatal.json --set duration=400s --set 'timeline[0]={"at": "5s", "do": "crash", "node": "all", "for": "300s"}' \
     --set 'timeline[1].at=395s'
-tells "  however long that one was" "The last outage began at 395.000 s"
+tells "  however long that one was" "395.000 s n1, n2 and n3 crashed" "The run ended, after 5.76 s"
 plan slow-start '{"duration": "60s", '"$etcd"', "timeline": [{"at": "40s", "do": "crash", "node": "leader", "for": "3s"},
  {"at": "0s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]], "for": "20s"}]}'
 run_explain slow-start.json
-tells "a long startup comes before a normal failover" "The election at startup took 20.3 s" \
-    "no two voters could reach each other" "later lost its leader once, for 1.37 s"
+holds "a long startup comes before a normal failover" \
+    eval 'says "No two voters could reach each other" "after 20.3 s without one" && lacks crashed'
 
 # Runs explain on a Kafka cluster in which b1 crashes and a second fault follows.
 # Arguments: the second fault's timeline entry, flags.
@@ -95,7 +95,7 @@ explain_after_broker_crash()
     run_explain kafka.json "${@:2}"
 }
 explain_after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for": "7s"}'
-tells "a second, shorter stall of a partition is reported" "Later, from 45.000 s, orders/0 acknowledged no writes for 7 s"
+holds "a second, shorter stall of a partition is left out" eval 'says "For 8.43 s, orders/0 had no working leader" && lacks "The disk stall"'
 explain_after_broker_crash '{"at": "164s", "do": "stop", "node": ["b1", "b3"]}' --set duration=170s \
     --set 'timeline[0]={"at": "10s", "do": "crash", "node": "all", "for": "120s"}'
 tells "a stall that never ends comes before a longer failover" "The ISR shrank to b2, below min.insync.replicas (2)" "--at 212052ms"

@@ -15,7 +15,7 @@ replicated='"replication_factor": 3, "min_insync_replicas": 2'
 explain_kafka "$one_controller" "$replicated" '{"at": "20s", "do": "crash", "node": "n4", "for": "90s"},
     {"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"], "for": "5s"}' -v
 tells "brokers that exited before the controller returned must be started again" \
-    "n1, n2 and n3 could not register with a controller within" "Start n1, n2 and n3 again."
+    "n1 could not register in time (initial.broker.registration.timeout.ms), and exited" "Start n1, n2 and n3 again."
 holds "  and nothing else is advised or blamed" lacks -E 'Start n4 again|did not restore|--election-type|its old session'
 
 explain_kafka '"nodes": 3' "$replicated" '{"at": "10s", "do": "crash", "node": "n1", "for": "5s"},

@@ -13,17 +13,16 @@ plan zone '{"seed": 23, "duration": "70s", "cluster": {"nodes": 3, "raft": {"pre
  "clients": [{"propose": {"every": "200ms"}}],
  "timeline": [{"at": "25s", "do": "crash", "node": ["n1", "n2"], "power": true, "for": "30s"}]}'
 "$program" explain "$folder/zone.json" --runs 1 --jobs 1 >"$folder/out"
-holds "a pre-vote whose requests were lost failed for lack of answers, although a newer term ended it" \
-    says_like 'n3 pre-vote 1 of 3 too few voters answered in time [0-9.]+ s n[12] pre-vote 2 of 3 won'
+holds "a pre-vote whose requests were lost says so, although a newer term ended it" \
+    says_like 'n3 asked for pre-votes, and got only 1 of 3\. n1 and n2 (never got|had not answered|were down)'
 
 explain hashicorp-1.6 '{"at": "8s", "do": "pause", "node": "n2", "for": "5s"},
- {"at": "8s", "do": "disk-slow", "node": "n2", "fsync": "5ms", "for": "20s"}'
+ {"at": "8s", "do": "disk-slow", "node": "n2", "fsync": "5ms", "for": "20s"}' -v
 holds "a pause is not blamed on a disk fault that overlaps it" says_like 'n2 had been blocked from [0-9.]+ s to 13.000 s\.'
 
 explain etcd-3.5 '{"at": "10s", "do": "delay", "from": "n1", "to": "n2", "add": "3s", "for": "5s"},
  {"at": "10.05s", "do": "disk-slow", "node": "n2", "fsync": "5ms", "for": "9s"}, {"at": "10.1s", "do": "transfer", "to": "n2"}' -v
 tells "a leadership transfer fails" "began to transfer leadership to n2"
-holds "  and is not blamed on a harmless disk fault that overlaps it" lacks "could not take over because of the disk"
 
 explain etcd-3.5 '{"at": "15s", "do": "crash", "node": "n2", "for": "1s"},
  {"at": "18s", "do": "crash", "node": "n3", "for": "10s"}, {"at": "42s", "do": "wipe", "node": "n2"}' -v \
@@ -32,13 +31,13 @@ tells "a node that panics later was simply down while it restarted" "n2 was down
 
 expect "a leader stops committing while both nodes have slow disks" 0 \
     "$program" explain -v tests/cli/schedules/slow-disks-idle-follower.json --runs 1 --jobs 1
-holds "  and a follower without a pending write is not said to wait for its disk" says "At 6.873 s a disk write on n2 took"
+holds "  and a follower without a pending write is not said to wait for its disk" says_like "6.873 s .*A disk write on n2 took"
 
 plan names '{"duration": "10s", "cluster": {"nodes": ["storage-server-alpha", "storage-server-beta", "storage-server-gamma"]},
  "timeline": [{"at": "5s", "do": "crash", "node": "leader"}]}'
 "$program" explain "$folder/names.json" --runs 1 --jobs 1 >"$folder/out"
-holds "the table of campaigns has whole names" says_like ' s storage-server-(alpha|beta|gamma) term '
-holds "  in 80 columns" fits <(sed -n '/^CAMPAIGNS/,/^$/p' "$folder/out")
+holds "the timeline has whole names" says_like 'storage-server-(alpha|beta|gamma) asked for votes'
+holds "  in 80 columns" fits <(sed -n '/^TIMELINE/,/^$/p' "$folder/out")
 
 explain etcd-3.5 '{"at": "10s", "do": "crash", "node": "n1"}'
 tells "an ordinary failover names its fault's line, although no cause is printed" "n1 crashed (line 2)."
@@ -58,9 +57,9 @@ plan rejoin '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etc
  "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}}, "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
  "clients": [{"propose": {"every": "100ms"}, "timeout": "2s"}], "timeline": [{"at": "5s", "do": "isolate", "node": "follower", "for": "10s"}]}'
 "$program" explain "$folder/rejoin.json" --runs 1 --jobs 1 >"$folder/out"
-tells "a term that began before the outage counts with the reason that the table gives" \
-    "n1 term 2 1 of 3 a newer term overtook the candidate" "3 elections failed, one of them because"
-holds "  and the election is not timed from a campaign that began earlier" lacks "after the first campaign began"
+tells "the campaigns of a node that later deposes the leader are listed" \
+    "n2 campaigned without success" "The leader n3 was deposed although it was healthy"
+holds "  and its heartbeats as the next leader are not those of the deposed one" lacks "kept sending"
 
 # ---- overlapping faults over TCP ----
 
@@ -74,12 +73,12 @@ incident() # preset, seed, timeline, more keys
 
 incident nomad 858 '{"at": "20s", "do": "loss", "from": "follower", "both": true, "probability": "50%", "for": "10s"},
  {"at": "22s", "do": "disk-stall", "node": "leader", "for": "24s"}'
-tells "a leader with a stalled disk stays because of its heartbeats" "kept sending heartbeats, so nobody replaced it."
-holds "  and a follower's packet loss and pre-votes are left out" lacks -E "TCP|pre-vote|CAMPAIGNS"
+tells "a leader with a stalled disk stays because of its heartbeats" "without an election. n3 kept sending heartbeats until 45.9"
+holds "  and a follower's lost packets are left out" lacks TCP
 
 incident etcd-3.5 208 '{"at": "20s", "do": "cut", "from": "follower", "to": "others", "both": true, "for": "10s"},
  {"at": "26s", "do": "disk-stall", "node": "leader", "for": "7s"}'
-tells "a blocked voter is not said to be cut off" "no two working voters could reach each other"
+tells "a blocked voter is not said to be cut off" "No two working voters could reach each other"
 holds "  and pre-votes that a cut defeated are not blamed on the leader" lacks -E "followed a leader|TCP"
 
 incident vault 606 '{"at": "15s", "do": "disk-stall", "node": "follower", "for": "12s"}, {"at": "19s", "do": "stop", "node": "follower", "for": "22s"}'
@@ -94,8 +93,7 @@ plan gap '{"duration": "75s", "seed": 868,
   {"at": "25s", "do": "crash", "node": "leader", "for": "13s", "power": true},
   {"at": "32s", "do": "crash", "node": "follower", "for": "5s", "power": true}]}'
 "$program" explain "$folder/gap.json" --runs 1 --jobs 1 >"$folder/out"
-holds "the times before and after a lost quorum are not summed up as failure detection" lacks "Failure detection"
-holds "  and a stalled leader's heartbeats explain the delay" says_like "kept sending heartbeats until 24\.9"
+holds "a stalled leader's heartbeats explain the delay" says_like "kept sending heartbeats until 24\.9"
 
 topic='"topics": [{"name": "t", "partitions": 1, "replication_factor": 3}], "clients": [{"produce": {"topic": "t", "every": "200ms", "acks": "all"}}]'
 incident kraft-4.1 772 '{"at": "22s", "do": "delay", "from": "partition-follower:t/0", "both": true, "add": "2s", "for": "11s"},
@@ -130,7 +128,7 @@ plan resumed '{"duration": "60s", "seed": 467,
  "timeline": [{"at": "15s", "do": "crash", "for": "9s", "optional": true, "node": "random"},
   {"at": "20s", "do": "pause", "for": "6s", "optional": true, "node": "leader"}]}'
 "$program" explain "$folder/resumed.json" --runs 1 --jobs 1 >"$folder/out"
-tells "a paused leader's heartbeats do not keep arriving" "heartbeats from n4 arrived again after its pause, until 26.00"
+tells "a paused leader's heartbeats do not keep arriving" "After its pause, n4 sent heartbeats until 26.00"
 
 plan removal '{"duration": "75s", "seed": 186,
  "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "2ms"]}},

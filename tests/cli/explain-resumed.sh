@@ -9,7 +9,7 @@ holds "  and the live broker is unfenced too" says_like "fenced n1.* n1's heartb
 plan lossy '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "clients": [{"propose": {"every": "1s"}}],
     "network": {"transport": "messages", "latency": "1ms", "loss": 0.45}}'
 "$program" explain "$folder/lossy.json" --runs 1 --jobs 1 >"$folder/out" 2>"$folder/err"
-holds "a leader that stalls again and again" says_like "leader stopped working ([3-9]|[0-9]{2}) times.* resumed as leader"
+holds "a leader that stalls again and again" says_like "resumed [0-9.]+ m?s later, without an election"
 holds "  is not said to have been deposed" lacks "deposed"
 
 plan unanswered '{"seed": 4, "duration": "15s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},

@@ -19,25 +19,21 @@ raft '"clients": [{"propose": {"every": "250ms", "ask": "leader"}, "timeout": "5
     "timeline": [{"at": "5s", "do": "disk-stall", "node": "leader", "for": "12s"}]'
 explain
 holds "a wait that is really the client's timeout says so" \
-    says_like "Client 1 completed no commands between 5.000 s and 10.* requests? to n. timed out \(the client's timeout is 5 s\)"
+    says_like "requests? of client 1 to n.* timed out after 5 s.* Client 1 completed a command, after a wait of 5"
 
 raft '"objectives": {"failover_ms@late": "<= 100ms"}, "windows": {"late": ["11s", "20s"]},
     "timeline": [{"at": "3s", "do": "pause", "node": "all", "for": "5s"}, {"at": "12s", "do": "crash", "node": "leader", "for": "4s"}]'
 explain
-tells "the outage that missed the objective is told, although another is longer" \
-    "The longest outage, from 3.000 s" "One outage began at 12.000 s"
+holds "the outage that missed the objective is told, although another is longer" \
+    eval 'says "12.000 s The leader n3 crashed" "after 1.61 s without one" && lacks resumed'
 
 kafka "$replicated" '"clients": ['"$producer"'], "objectives": {"client.wait_ms": "<= 3s"},
     "timeline": [{"at": "10s", "do": "disk-slow", "node": "partition-leader:t/0", "fsync": "600ms", "for": "10s"}]'
 explain
 holds "a record that queued is told, with the place" \
-    says_like "A record that was produced for t/0 at .* was acknowledged .* later. Records queued up: for .* of that time, writes waited for b1's disk"
+    says_like "writes waited for b1, the slowest replica .* A record that was produced for t/0 at .* was acknowledged .* later"
 explain --set 'objectives={"client.wait_ms": "<= 60s"}'
-tells "  also if it met the objective" "PASS" "Records queued up"
-explain --set 'objectives={"produce.stall_ms": "<= 100ms"}'
-wait=$("$program" run "$folder/s.json" --format json | jq '.metrics["client.wait_ms"] / 1000')
-holds "  and in another story, the longest wait is still the metric" \
-    awk -v told="$(unwrapped | sed -n 's/.*The longest wait was \([0-9.]*\) s.*/\1/p')" -v wait="$wait" 'BEGIN { exit (told - wait) ^ 2 > 0.003 }'
+tells "  also if it met the objective" "PASS" "writes waited for b1" "was acknowledged"
 
 kafka "$replicated" '"clients": [{"produce": {"topic": "t", "every": "250ms", "from": "5s", "timeout": "10s"}},
         {"consume": {"topic": "t", "group": "etl", "from": "5s"}}], "objectives": {"client.wait_ms": "<= 20s"},
@@ -45,7 +41,7 @@ kafka "$replicated" '"clients": [{"produce": {"topic": "t", "every": "250ms", "f
 offsets=(--set 'topics[1]={"name": "__consumer_offsets", "partitions": 1, "replication_factor": 3}' --set duration=60s)
 explain "${offsets[@]}"
 tells "a consumer that waits for a replaced leader gets the time at which that one stepped down" \
-    "group etl received nothing from t/0" "b1 learned that it was no longer the leader"
+    "Group etl received records, after a wait of" "b1 learned that it was no longer the leader"
 explain "${offsets[@]}" --set 'timeline[0].do=pause'
 holds "a consumer's wait is told, with the fetch that timed out" \
     says_like "group etl waited for a reply from b1 \(request.timeout.ms is 30 s\).* Group etl received records, after a wait of"
@@ -72,5 +68,5 @@ tells "  unless -v is given" "HOW TO GET THE QUORUM BACK SOONER NEXT TIME"
 explain --set 'timeline[0].for=null'
 holds "  even if a dead voter remains" lacks "HOW TO GET"
 
-holds "the story covers the subject's interval, client and partition in random incidents" \
+holds "the timeline covers the subject, its figure and its faults in random incidents" \
     python3 -B tests/drawn/story_law.py "$program" "$folder" 1 "$(few_or_all 4 300)"

@@ -115,6 +115,7 @@ holds "slow requests are marked where they happened" check_marks '"request.laten
 holds "failed requests get a row" check_marks '"client.failed_share": "<= 1%"' \
     "any(row['name'] == 'failed' for row in facts['symptoms'])" --set 'clients[0].timeout=500ms' --set "$faults"
 
+rows="' '.join(row['what'] + ' ' + row['text'] for row in facts['timeline'])"
 # Plots $folder/calm.json, and checks a condition on a page that passes. Arguments: condition, flags.
 pass_shows()
 {
@@ -123,7 +124,7 @@ pass_shows()
 }
 follower='timeline=[{"at": "5s", "do": "crash", "node": "follower", "for": "3s"}]'
 holds "a pass with two failovers is about the longer one, although a client waited longer in the other" pass_shows "
-    facts['subject']['at'] == 22e6 and facts['gist'].startswith('The longest outage began at 22.000 s') and
+    facts['subject']['at'] == 22e6 and '22.000 s The leader' in $rows and
     max(facts['symptoms'][0]['shapes'], key=lambda wait: wait['end'] - wait['at'])['at'] < 9e6" \
     --set duration=40s --set 'cluster={"nodes": 5, "raft": {"preset": "nomad"}, "zones": ["a", "b", "c"]}' \
     --set 'network={"transport": "tcp", "latency": "1ms"}' --set 'disk.fsync={"lognormal": ["3ms", 0.6]}' \
@@ -139,14 +140,14 @@ holds "the default limit is not drawn if an objective replaces it" pass_shows "'
 holds "a lower bound is not drawn as a limit" check_marks '"failover_ms": ">= 9s"' "'limit' not in facts" --set "$faults"
 holds "a pass is about the objective that it quotes, and draws its limit" pass_shows "
     facts['limit']['at'] == facts['subject']['at'] == facts['limit']['end'] - 9e6 and
-    facts['gist'].startswith('Client 1') and 'waited' in facts['focus']['words']" \
+    'Client 1 completed' in $rows and 'waited' in facts['focus']['words']" \
     --set "$faults" --set 'objectives={"client.wait_ms": "<= 9s"}'
 holds "a limit on a total is not drawn on one of its outages" pass_shows "'outage.total_ms' not in facts.get('limit', {}).get('words', '')" \
     --set "$faults" --set 'objectives={"outage.total_ms": "<= 9s"}'
 holds "a pass without a failover is about its fault, and not the cold start" pass_shows "
-    facts['subject'] == {'at': 5e6, 'end': 8e6} and 'caused no failover' in facts['gist'].split('. ')[0]" \
+    facts['subject'] == {'at': 5e6, 'end': 8e6} and 'crashed' in $rows" \
     --set "$follower" --set 'objectives={"convergence_ms": "<= 9s"}'
-holds "a short wait is told with the fault that it happened under" pass_shows "'\"delay' in facts['gist'].split('. ')[1]" \
+holds "a short wait is told with the fault that it happened under" pass_shows "'The added latency' in $rows" \
     --set 'objectives={"client.wait_ms": "<= 9s"}' --set 'timeline=[{"at": "3s", "do": "crash", "node": "follower", "for": "1s"},
         {"at": "6s", "do": "delay", "to": "leader", "add": "100ms", "for": "2s"}]'
 holds "no limit begins where a partition's handover ends" pass_shows "facts['subject']['at'] > 9e6 and 'limit' not in facts" \
@@ -163,14 +164,14 @@ holds "an optional fault that never fired is named" pass_shows "
     {'what': 'also', 'text': 'the pause in timeline[1] never fired'} in facts['head']" \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}, {"at": "5100ms", "do": "pause", "node": "leader", "for": "1s", "optional": true}]'
 holds "a pass that quotes a wait which no fault touched shows the failover, without the wait's limit" pass_shows "
-    facts['gist'].startswith('The wait that client.wait_ms measured') and facts['subject']['at'] == 14e6 and
+    '14.000 s' in $rows and facts['subject']['at'] == 14e6 and
     'client.wait_ms' not in facts.get('limit', {}).get('words', '')" \
     --set duration=20s --set 'cluster={"nodes": 4, "controllers": 3, "raft": {"preset": "kraft"}}' \
     --set 'topics=[{"name": "t", "partitions": 1, "replication_factor": 1}]' --set 'objectives={"client.wait_ms": "<= 15s"}' \
     --set 'clients=[{"produce": {"topic": "t", "every": "500ms", "from": "8s"}}]' \
     --set 'timeline=[{"at": "14s", "do": "crash", "node": "leader"}]'
-holds "the text begins with the wait that missed its limit, although records were lost" check_marks '"client.wait_ms": "<= 1s"' \
-    "'With acks=1' in facts['gist'] and facts['gist'].startswith('Client 2 got no acknowledgement')" \
+holds "the timeline is about lost records, and says so, although a wait missed its limit" check_marks '"client.wait_ms": "<= 1s"' \
+    "'With acks=1' in $rows and 'about the lost data' in facts['findings']" \
     --set duration=30s --set 'cluster={"nodes": 3, "raft": {"preset": "kraft"}}' \
     --set 'topics=[{"name": "t", "partitions": 1, "replication_factor": 3}]' \
     --set 'clients=[{"produce": {"topic": "t", "every": "500ms", "acks": 1}}, {"produce": {"topic": "t", "every": "500ms"}}]' \

@@ -69,9 +69,9 @@ page plot "$raft" --set 'clients=[{"propose": {"every": "100ms"}, "timeout": "20
 holds "failures at the start and after a late crash are not one span" \
     grep -qE '"30\.000 s to 3[0-9.]+ s: [0-9]+ requests of the client failed' "$folder/page/raft-seed1.gp"
 
-gist() { python3 -B -c 'import base64, json, re, sys, zlib
+timeline() { python3 -B -c 'import base64, json, re, sys, zlib
 packed = re.search(r"id=.data.[^>]*>([^<]*)", sys.stdin.read())[1]
-print(json.loads(zlib.decompress(base64.b64decode(packed)).split(b"\n")[0])["gist"])' <"$folder/page/$1.html"; }
+print(json.loads(zlib.decompress(base64.b64decode(packed)).split(b"\n")[0])["timeline"])' <"$folder/page/$1.html"; }
 plan kafka '{"duration": "70s", "network": {"transport": "tcp"},
  "cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kafka"}},
  "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}],
@@ -86,14 +86,14 @@ page plot "$kafka" --set 'timeline[0].do=isolate' --set 'clients[0].produce.acks
 holds "the bar of lost records begins with the first write after the fault" \
     grep -qE 'records lost \(t/0, acks=1\); the oldest was sent at 15\.[0-2]' "$folder/page/kafka-seed1.gp"
 page plot "$kafka" --set 'timeline[0].do=pause'
-holds "a picture says why a wait outlasted the failover" grep -q 'still waited for the old leader' <(gist kafka-seed1)
+holds "a picture says why a wait outlasted the failover" grep -q 'still waited for the old leader' <(timeline kafka-seed1)
 page plot "$kafka" --objective 'client.wait_ms<=10s' --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "25s"},
     {"at": "55s", "do": "crash", "node": "controller", "for": "5s"}]'
-gist kafka-seed1 >"$folder/out"
-holds "a picture's summary names the fault behind the verdict, and no harmless election" eval 'says "the disk stall on" && lacks "controller was lost"'
+timeline kafka-seed1 >"$folder/out"
+holds "a picture's timeline names the fault behind the verdict, and no harmless election" eval 'says "The disk stall on" && lacks "lost its controller"'
 "$program" explain "$kafka" -v --runs 1 --set 'timeline=[{"at": "15s", "do": "crash", "node": ["n4", "n5"], "for": "35s"},
     {"at": "22s", "do": "crash", "node": "n1"}]' >"$folder/out"
-holds "a broker's crash does not move the loss of the quorum" says_like 'From 15.000 s to [0-9.]+ s, only n6 could respond'
+holds "a broker's crash does not move the loss of the quorum" says_like '15.000 s [^0-9]*n4 and n5 crashed.* Only n6 could respond'
 
 short_session=("$kafka" --runs 20 --both 'timeline[0].do=pause' --both 'timeline[0].for=5s' --set broker.session.timeout.ms=3000)
 page compare "${short_session[@]}"

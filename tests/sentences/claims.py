@@ -647,7 +647,7 @@ def did_not_reply(ctx, voters):
 
 # ---- messages ----
 
-@checks_sentence("^{n} kept sending (?:heartbeats|fetch replies) until {t}")
+@checks_sentence("^(?:After its pause, )?{n} (?:kept sending|sent) (?:heartbeats|fetch replies) until {t}")
 def message_arrived_from_node(ctx, node, at):
     return ctx.facts.find("delivered", *at, **{"from": node})
 
