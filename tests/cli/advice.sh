@@ -46,7 +46,7 @@ crash='{"at": "20s", "do": "crash", "node": "n1"}'
 explain_raft_scenario etcd-3.5 3 "$crash"
 holds "one ordinary failover is no problem" judged PASS
 explain_raft_scenario etcd-3.5 3 "$crash" --set cluster.raft.election_ticks=100
-holds "but not with timeouts far above the system's default" advised "default timeouts (etcd-3.5: election-timeout = 1000 ms)"
+holds "but not with timeouts far above the system's default" advised "default timeouts (election-timeout = 1000 ms)"
 hurry=(--set 'expect={"failover.total_ms.max": "<= 900ms"}')
 explain_raft_scenario etcd-3.5 3 "$crash" "${hurry[@]}"
 holds "a failover that is slower than expected gets a shorter timeout" advised "election-timeout = 500 ms"
@@ -74,7 +74,7 @@ explain_raft_scenario etcd-3.4 3 '{"at": "9s", "do": "cut", "to": "n2"}'
 holds "so does a term that climbs while the leader serves" advised "pre-vote = true"
 explain_raft_scenario hashicorp-1.6 3 '{"at": "9s", "do": "pause", "node": "n2", "for": "900ms"}' --set 'cluster.raft.quorum_timeout=100ms' \
     --set 'cluster.raft.election_timeout=["200ms", "400ms"]' --set duration=20s
-holds "shortened timeouts go back to the default" says "default timeouts (hashicorp-1.6: HeartbeatTimeout = 1000 ms, LeaderLeaseTimeout = 500 ms)"
+holds "shortened timeouts go back to the default" says "default timeouts (HeartbeatTimeout = 1000 ms, LeaderLeaseTimeout = 500 ms)"
 explain_raft_scenario nomad 3 '{"at": "9s", "do": "delay", "add": "400ms"}'
 holds "timeouts that are too short for the distance become longer" advised "The current timeout is too short for this network"
 explain_raft_scenario etcd-3.4 3 '{"at": "1s", "do": "propose", "node": "n1"}' --set cluster.overrides.n1.tick=2s --set 'clients=[]'
@@ -82,7 +82,7 @@ holds "unequal timers become those of the slowest server" advised "the same time
 explain_raft_scenario redpanda 3 '{"at": "20s", "do": "restart", "node": "leader"}'
 holds "a leader hands over before a restart, by its system's command" advised "rpk cluster maintenance enable"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "remove-node", "node": "leader"}'
-holds "and before it is removed" advised "before you remove the leader (etcd-3.5: etcdctl move-leader)"
+holds "and before it is removed" advised "before you remove the leader (etcdctl move-leader)"
 explain_raft_scenario tikv 3 '{"at": "20s", "do": "pause", "node": "n2", "for": "20s"}, {"at": "20.1s", "do": "transfer", "to": "n2"}'
 holds "a transfer to a paused node gets another target" advised "Transfer leadership to n3 instead"
 explain_raft_scenario swarm 3 '{"at": "20s", "do": "stop", "node": "leader"}'
@@ -90,7 +90,7 @@ holds "but not where no such command is known" lacks "stop_hands_over"
 explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "9s"}, {"at": "12s", "do": "stop", "node": "n3", "for": "9s"}'
 holds "a hasty rolling restart waits for each server" advised "one step at a time"
 explain_raft_scenario etcd-3.5 4 '{"at": "9s", "do": "stop", "node": "n4"}, {"at": "30s", "do": "crash", "node": "n3", "for": "20s"}'
-holds "a voter that was stopped for good is removed" advised "Remove each voter that is permanently down (etcd-3.5: etcdctl member remove)"
+holds "a voter that was stopped for good is removed" advised "Remove each voter that is permanently down (etcdctl member remove)"
 explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "crash", "node": "n3"}, {"at": "30s", "do": "stop", "node": "n2", "for": "20s"}'
 holds "the dead one of three voters is replaced, for removing it would not help" advised "Restart n3 before the next fault"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "stop", "node": ["n2", "n3"]}'
@@ -98,10 +98,10 @@ holds "a change that leaves a single voter says so" advised Retire "a single vot
 explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "stop", "node": ["n2", "n3", "n4"]}'
 holds "servers that are retired leave first" advised "remove each from the cluster first"
 explain_raft_scenario consul 5 '{"at": "15s", "do": "stop", "node": "n3"}, {"at": "18s", "do": "stop", "node": "n2"}, {"at": "21s", "do": "stop", "node": "n4"}'
-holds "by a setting, where the system has one" says "(consul: leave_on_terminate = true)"
+holds "by a setting, where the system has one" says "(leave_on_terminate = true)"
 explain_raft_scenario consul 4 '{"at": "9s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "crash", "node": "n3"}' \
     --set cluster.raft.remove_dead_after=0s
-holds "the clean-up of dead servers is a setting too" advised "(consul: cleanup_dead_servers = true)"
+holds "the clean-up of dead servers is a setting too" advised "(cleanup_dead_servers = true)"
 "$program" explain -v large-transfer --runs 3 >"$folder/out"
 holds "heartbeats that wait behind data get more bandwidth" advised "more bandwidth"
 

@@ -133,7 +133,7 @@ def harmless_fault_removes_no_fix(case: Case) -> Iterator[str]:
     more = scenario | {"timeline": [*scenario["timeline"], harmless_fault(case, scenario)]}
     before, after = case.run("incident", scenario), case.run("harmless", more)
     require(before["verdict"] == after["verdict"] and harms(before) == harms(after) and
-            [one["answer"] for one in before["objectives"]] == [one["answer"] for one in after["objectives"]] and
+            [one["answer"] for one in before.get("objectives", [])] == [one["answer"] for one in after.get("objectives", [])] and
             abs(figure(before, WAIT) - figure(after, WAIT)) <= figure(before, WAIT) / 10)
     yield from changes_of_table(case, rows, "harmless", more)
 
