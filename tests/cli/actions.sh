@@ -47,7 +47,7 @@ check "  but it does if the other was chosen by its role" "$(entry 5 crash '"lea
     "$notes == [\"fault-left-in-place\"]"
 run_timeline "$(entry 5 crash '["n1", "n2", "n3"]'), $(entry 20 restart '["n1", "n2", "n3"]')" >/dev/null
 "$program" explain "$folder/case.json" --runs 1 >"$folder/out"
-tells "explain blames the crash, and not the restart that ends it" "Cause: the crash of n1"
+holds "explain blames the crash, and not the restart that ends it" eval 'blamed "the crash of" && ! blamed restart'
 run_timeline "$(entry 3 crash '"leader"'), $(entry 8 restart '"all"')" >/dev/null
 expect "  and tries its fixes on a restart of down and running nodes" 0 "$program" explain "$folder/case.json" --jobs 1
 check "a client without a timeout waits while all nodes are down" "$(entry 5 crash '"all"' '"for": "10s"')" \

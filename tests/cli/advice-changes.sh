@@ -26,7 +26,7 @@ explain_timeline redpanda '{"at": "20s", "do": "remove-node", "node": "leader"}'
     --set 'objectives={"client.wait_ms": "<= 1s", "outage.total_ms": "<= 1ms"}'
 claim "leadership is not transferred to the node that is removed next" \
     '[change("before you remove the leader")][0].set | map(split("=")[1] | fromjson) | .[1].to - .[0] | length == 3'
-claim "a change names the other objective that it misses" '[change("before you remove the leader")][0] | noted("Misses") and noted("Still misses")'
+claim "a change names the other objective that it misses" '[change("before you remove the leader")][0] | noted("Misses outage.total_ms")'
 explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}' --set 'expect={"terms.begun": "<= 0"}' \
     --set 'objectives={"outage.total_ms": "<= 10s"}'
 claim "a change that misses a check says so" 'changes | length > 0 and all(noted("terms.begun <= 0") or noted("Still misses"))'

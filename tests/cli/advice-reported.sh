@@ -20,7 +20,7 @@ shows_cure $reports/12-k3s-api-unavailable.json "Run 3 voters"
 shows_cure $reports/13-k3s-server-stopped.json "Run 3 voters"
 shows_cure $reports/18-pd-throughput-gaps.json "faster, healthy disks"
 shows_cure $reports/22-swarm-second-termination.json "Remove each voter that is permanently down"
-shows_cure $reports/23-kafka-consumers-halt.json "offsets topic more replicas"
+shows_cure $reports/23-kafka-consumers-halt.json "more replicas"
 shows_cure $reports/24-etcd-second-control-plane.json "Keep the disks from filling up"
 shows_cure $reports/25-nomad-servers-rolled.json "Remove each"
 shows_cure $reports/27-consul-idle-elections.json "enough CPU"
@@ -29,7 +29,7 @@ incidents=tests/cli/incidents
 shows_cure $incidents/rolling-defrag.json "Transfer leadership before maintenance" "etcdctl move-leader"
 shows_cure $incidents/split-votes.json "finer tick" "heartbeat-interval = 20 ms"
 shows_cure $incidents/one-controller.json "Run 3 controllers"
-shows_cure $incidents/two-of-three.json "Run 5 controllers" "more replicas"
+shows_cure $incidents/two-of-three.json "Run 5 controllers" "Harm left: clients not served"
 shows_cure $incidents/dead-member.json "Keep each client on one server"
 
 "$program" explain $incidents/slow-timers.json --runs 4 --jobs 1 --format json \

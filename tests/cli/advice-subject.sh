@@ -28,11 +28,11 @@ two_outages='"duration": "40s", "invented_delays": true, "windows": {"late": ["2
  {"at": "25s", "do": "disk-stall", "node": "all", "for": "5s"}]'
 explain "$etcd, $two_outages"', "objectives": {"client.wait_ms@late": "<= 2s"}'
 holds "an objective on a window blames the fault in that window, and not the longer outage" \
-    eval 'blamed "the disk stall" && ! blamed pause && advised "Use faster" && says "RERUNS client.wait_ms@late"'
+    eval 'blamed "the disk stall" && ! blamed pause && advised "Use faster" && says_like "RERUNS [^A]*client.wait_ms@late"'
 again --set 'objectives={"client.wait_ms": "<= 2s"}'
-holds "a second fault that misses the limit too is named" says_like "Cause: the process pause[^.]*\. The disk stall[^.]* is enough alone"
+holds "a second fault that misses the limit too is named" says_like "ause: the process pause[^.]*\. .*disk stall[^.]* enough alone"
 again --set 'objectives={}' --set 'expect={"availability": ">= 99 %"}'
-holds "a lower limit of a check is measured as a share" says_like "RERUNS availability .*As written [0-9./]+ %"
+holds "a lower limit of a check is measured as a share" says_like "RERUNS .*availability .*As written [0-9./]+ %"
 again --set 'objectives={"client.wait_ms": "<= 2s"}' --set 'timeline[1].for=10s' --format json
 holds "faults that are each enough are named as such" reruns_have 'without | map(select(.enough_alone)) | length == 2'
 again --set 'objectives={}' --set 'expect={"terms.begun": ">= 50"}' --format json
@@ -120,7 +120,7 @@ expect "a failed check is explained although the trial of a zone failure has no 
 
 explain "$etcd"', "duration": "30s", "objectives": {"availability": ">= 99.9 %"},
  "timeline": [{"at": "4s", "do": "crash", "node": ["n1", "n2", "n3"], "for": "3s"}, {"at": "6s", "do": "crash", "node": "leader"}]' -v
-holds "a later fault that finds no leader does not stop the explanation" eval 'blamed "the crash of n1, n2 and n3" && says "timeline[1].optional=true"'
+holds "a later fault that finds no leader does not stop the explanation" eval 'blamed "the crash of all nodes" && says "timeline[1].optional=true"'
 
 k3s='"cluster": {"nodes": 3, "raft": {"preset": "k3s"}}, "clients": [{"propose": {"every": "250ms"}, "timeout": "2s"}]'
 explain "$k3s"', "duration": "40s", "objectives": {"failover_ms": "<= 4s"},

@@ -106,6 +106,6 @@ expect "a baseline is saved" 0 "$program" baseline save "$file" --runs 12
 expect "one offsets replica fails the test" 1 "$program" test --skip standard-faults "$file" --set "$one" --runs 12
 expect "the stopped group is explained" 0 "$program" explain "$file" --set "$one"
 tells "the explanation names the coordinator" "for its coordinator" "the leader of __consumer_offsets/"
-holds "the advice is to replicate the offsets" advised 1 "offsets.topic.replication.factor = 3"
+holds "the advice is to replicate the offsets" advised "offsets.topic.replication.factor = 3"
 expect "a dead offsets partition without a group is explained" 0 "$program" explain "$file" --set "$one" --set 'clients[2]=null'
 tells "the advice measures that outage" "unavailable for the last 95.6 s" "as written at least 95.6 s"

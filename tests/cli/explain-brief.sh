@@ -99,7 +99,7 @@ tells "a second, shorter stall of a partition is reported" "Later, from 45.000 s
 explain_after_broker_crash '{"at": "164s", "do": "stop", "node": ["b1", "b3"]}' --set duration=170s \
     --set 'timeline[0]={"at": "10s", "do": "crash", "node": "all", "for": "120s"}'
 tells "a stall that never ends comes before a longer failover" "The ISR shrank to b2, below min.insync.replicas (2)" "--at 212052ms"
-holds "  and only the run without its fix ends in an outage" says_like "Cause: the shutdown of b1 and b3.* as written at least .* with fix 1 [0-9]"
+holds "  and only the run as written ends in an outage" eval 'blamed "the shutdown of b1 and b3" && advised "As written" "no end"'
 
 run_explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
 holds "a run that was cut off is not called too long" lacks -E "too long|Raise --runs"

@@ -181,7 +181,7 @@ write_scenario nats '"nodes": 3,' '"settings": "two.json"' '"timeline": [{"at": 
 expect "a scenario may name a server outside the group" 0 "$program" run plan.json
 write_scenario nats '"nodes": 3,' '"settings": "two.json"' '"timeline": [{"at": "9s", "do": "crash", "node": "leader"}]'
 "$program" explain plan.json --set duration=60s --jobs 1 >out
-holds "the advice to run three voters also raises the replicas" advised 1 "Run 3 voters" "--set num_replicas=3"
+holds "the advice to run three voters also raises the replicas" advised "Run 3 voters" "--set num_replicas=3"
 write_scenario nats '"nodes": 3,'
 refused "a size must be a number" "a number of replicas from 1 to" run plan.json --set num_replicas=many
 refused "a stream needs enough servers" "5 replicas need as many servers" run plan.json --set num_replicas=5

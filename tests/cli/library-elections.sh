@@ -24,7 +24,7 @@ tells "  and the refuser's evidence" 'n2 refused (it was in term 5), but replied
 holds "  each repeated pre-vote is a round" says_like 'It campaigned [0-9]{2} times.* omits [0-9]{3} other rounds'
 holds "  and an operator gets no advice" lacks -E 'Survive it|Start n3|QUORUM BACK'
 expect "JSON has the same" 0 "$program" explain "$folder/behind.json" --backend "$folder/libbuggy.so" --format json
-holds "  for each node" json_has '[.end_state[].what] == ["", "n1", "n2", "n3"] and .advice == []'
+holds "  for each node" json_has '[.end_state[].what] == ["", "n1", "n2", "n3"] and .reruns == null'
 
 explain_bug "a voter that demands a longer log" pair 's/vote->index >= node->last/vote->index > node->last/'
 tells "  refuses without grounds" 'n2 refused, although its log was equal and it had not voted in term'

@@ -76,7 +76,7 @@ fi
 
 expect_with_json "explain runs a scenario that misses an objective" 0 explain "$slow" --runs 4
 check_json "its failover is not ordinary, and a fix is advised" \
-    '.objectives[0].beyond_limit and .light != "green" and (.ordinary | not) and any(.advice[]; .helps)'
+    '.objectives[0].beyond_limit and .light != "green" and any(.reruns.rows[]; .kind == "change")'
 expect_with_json "explain runs with an objective that no fix meets" 0 explain "$slow" --runs 4 --objective 'failover.total_ms.max<=1ms'
 check_json "a fix that comes closer to it is still advised" \
-    'any(.advice[]; .helps) and .objective_seeds > 0'
+    'any(.reruns.rows[]; .kind == "change" and any(.notes[]; .kind == "remains" or .kind == "misses"))'

@@ -30,7 +30,7 @@ run_explain scenarios/machines-destroyed.json
 tells "two of three machines are lost: only a forced cluster is left" "n1 and n2 lost their disks" \
     "Too few voters still have their data" "--force-new-cluster"
 holds "  no lost machine is to be started" eval 'lacks " again. A quorum" && lacks -E "[Ss]tart or replace"'
-holds "  the first should have been replaced" advised 1 "Replace n" "before the next fault" '"remove-node"' '"add-node"'
+holds "  the first should have been replaced" advised "Replace n" "before the next fault" '"remove-node"' '"add-node"'
 write_etcd_scenario '{"at": "10s", "do": "destroy", "node": "n2"}, {"at": "10s", "do": "crash", "node": "n3"}'
 run_explain "$file"
 tells "a machine that only crashed is started, not the lost one" "n2 lost its disk. Do not start it" "Start n3 again"
@@ -78,10 +78,10 @@ check_run "a leader's stall is a harm without any client" "harms == ['apply-stal
 check_run "  unless it is short" "harms == [] and m['apply.stall_ms'] == 900" "$file" \
     --set 'timeline[1].node=n1' --set 'timeline[1].for=900ms'
 run_explain scenarios/leader-defragments.json
-tells "explain names the stall" "the state machine of n3 stalled for 20 s" "Cause: the state machine stall on n3" \
+tells "explain names the stall" "the state machine of n3 stalled for 20 s" "cause: the state machine stall on n3" \
     "From 10.000 s to 30.000 s, n3 applied no entries"
-holds "  and advises to move the leadership first" advised 1 "Transfer leadership before maintenance" "etcdctl move-leader"
-holds "  and no timeout" test -z "$(sed -n '/^WHAT WOULD/,/^again/p' "$folder/out" | grep -i timeout)"
+holds "  and advises to move the leadership first" advised "Transfer leadership before maintenance" "etcdctl move-leader"
+holds "  and no timeout" eval '! advised timeout'
 refused "live cannot stall a state machine" 'live cannot do "apply-stall"' live "$file"
 
 # ---- which harm comes first ----
@@ -138,8 +138,8 @@ check_run "on its own disk the log costs no leader" "m['leaders.count'] == 1" $s
 check_run "a sync is delayed at most until the snapshot is made" "m['leaders.count'] == 1 and 400 < m['client.outage_ms'] < 520" \
     $snapshots --set cluster.raft.snapshot.make=500ms --set expect=null
 run_explain $snapshots
-tells "explain blames the snapshots" "Cause: a combination of snapshots that delay log syncs"
-holds "  and advises another disk" advised 1 "Give the Raft log its own disk"
+holds "explain blames the snapshots" blamed "snapshots that delay log syncs"
+holds "  and advises another disk" advised "Give the Raft log its own disk"
 write_etcd_scenario '{"at": "2s", "do": "crash", "node": "n3", "for": "8s"}, {"at": "11s", "do": "crash", "node": "n2"}'
 restores=(--set 'cluster.raft.snapshot={"every": 20, "keep": 0, "restore": "5s"}')
 check_run "a follower that restores a snapshot keeps the quorum" "m['client.outage_ms'] < 200" "$file" "${restores[@]}"

@@ -41,7 +41,7 @@ expect "a limit on Raft's terms does not excuse a partition's churn" 1 "$program
 expect "naming the harm does" 0 "$program" run "$idle" --strict --set 'expected_harms=["term-churn"]'
 expect "explain handles partition churn" 0 "$program" explain "$idle"
 holds "  and does not blame Raft's campaigns" lacks "campaigned most often"
-holds "  and confirms the fix on other seeds" eval 'advised Remove elector.rules=fixed && lacks "only 1 run"'
+holds "  and confirms the fix on other seeds" eval 'advised elector.rules=fixed && lacks "only 1 run"'
 
 expect "compare fails on more churn, although a timeout changed" 1 "$program" compare "$idle" --runs 12 --strict --set elector.timeout=5s
 tells "  and names the metric that shows it" "partition.spurious"

@@ -52,8 +52,7 @@ cat >"$folder/slow.json" <<'PLAN'
 PLAN
 "$program" explain -v "$folder/slow.json" --runs 1 >"$folder/out"
 holds "a follower that is slow but in sync is named" says_like 'A SLOW REPLICA [^.]*b3'
-holds "with the fault behind it" \
-    eval 'tr -s " \n" " " <"$folder/out" | grep -qF "Cause: the disk slowdown on b3 (line 5)"'
+holds "with the fault behind it" blamed "the disk slowdown on b3 (line 5)"
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
 "$program" explain -v "$folder/leader.json" --runs 1 >"$folder/out"
 holds "so is a leader with a slow disk" says_like 'A SLOW REPLICA [^.]*b1'

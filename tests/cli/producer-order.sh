@@ -75,7 +75,7 @@ holds "--set takes delivery.timeout.ms" \
     trace_satisfies 'any(.record == "produce_given_up")' --set replication.factor=1 --set delivery.timeout.ms=31000
 plan far "$(jq 'del(.timeline) | .network.latency = "40ms"' "$folder/kill.json")"
 "$program" explain "$folder/far.json" --set buffer.memory=16KiB >"$folder/out"
-holds "explain advises a larger buffer if it was full" advised Survive "buffer.memory = 33554432"
+holds "explain advises a larger buffer if it was full" advised "buffer.memory = 33554432"
 "$program" baseline save "$folder/far.json" --runs 24 >/dev/null 2>&1
 expect "a baseline accepts a larger buffer" 0 "$program" baseline check "$folder/far.json" --set buffer.memory=64MiB
 expect "  and stops one that is too small" 1 "$program" baseline check "$folder/far.json" --set buffer.memory=16KiB

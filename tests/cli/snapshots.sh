@@ -29,7 +29,7 @@ holds "  and advises more trailing logs" says "(consul: raft_trailing_logs = "
 holds "  in 80 columns" fits
 "$program" explain -v "$starved" --seeds 5 >"$folder/out"
 holds "explain names the snapshot that starves heartbeats" says "had not arrived by" "shared the bandwidth with a 4 MB snapshot"
-holds "  and advises bandwidth first" advised Remove "network.interfaces[0].bandwidth="
+holds "  and advises bandwidth first" advised "network.interfaces[0].bandwidth="
 
 printf 'raft_trailing_logs = 20000\n' >"$folder/long.hcl"
 printf 'raft_trailing_logs = 100\n' >"$folder/short.hcl"

@@ -13,5 +13,5 @@ for fault in '"isolate", "node": "n3"' '"cut", "from": "n3", "to": ["n1", "n2"],
     "$program" explain "$folder/away.json" --set "timeline[1]={\"at\": \"5s\", \"do\": $fault}" \
         --seeds 3 --format json >"$folder/out"
     holds "more voters are advised for a node that is lost to ${fault%%,*}" \
-        jq -e 'any(.advice[]; .helps and .set[0] == "cluster.nodes=5")' "$folder/out"
+        reruns_have 'any(changes[]; .set[0] == "cluster.nodes=5")'
 done

@@ -33,7 +33,7 @@ tells "a calm run does not explain measured elections" "real cluster had 30 lead
 write_scenario tikv '{"at": "30s", "do": "disk-slow", "node": "leader", "for": "100s", "fsync": "4s"}'
 run_explain --set duration=150s --format json
 holds "the wait that a fix leaves excludes the cold start" \
-    jq -e '.advice[0] | .without_before_ms > 90000 and .without_ms < 100' "$folder/out"
+    reruns_have 'written.this_seed.measure > 90000 and without[0].this_seed.measure < 100'
 
 stall='{"at": "10s", "do": "apply-stall", "node": "leader", "for": "20s"}'
 write_scenario nomad "$stall" && run_explain -v
