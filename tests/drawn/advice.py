@@ -1,4 +1,4 @@
-"""Checks the fixes that `explain` advises for random incidents with a harm.
+"""Checks the changes that `explain` shows without a warning, for random incidents with a harm.
 
 usage: advice.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]
 Seed 0 is advice_regression.json, in which the most obvious fix leaves nine tenths of the clients' outage."""
@@ -13,7 +13,7 @@ from commands import set_flags
 from incident_edits import small_incident
 from incident_faults import COMMON
 from laws.case import Case, require
-from laws.reading import cell
+from laws.reading import cell, changes_without_warning
 from laws.runner import law, main
 from scenario_facts import Json, is_rolling, node_names, parse_ms
 
@@ -57,12 +57,12 @@ def equivalent_scenario(scenario: Json) -> Json:
 
 
 def explanation(case: Case, name: str, scenario: Json) -> Json:
-    return json.loads(case.shared_output("explain", name, scenario, "--format", "json", "--seeds", "8", "--jobs", "1"))
+    return json.loads(case.shared_output("explain", name, scenario, "--format", "json", "--runs", "12", "--jobs", "1"))
 
 
 def helpful_advice(explained: Json) -> list[str]:
-    """Returns the text of each advised fix that helps, with node names replaced by NODE."""
-    return [re.sub(r"\b(host-)?[nbc]\d+\b", "NODE", one["does"]) for one in explained["advice"] if one["helps"]]
+    """Returns the text of each change without a warning, with node names replaced by NODE."""
+    return [re.sub(r"\b(host-)?[nbc]\d+\b", "NODE", one["text"]) for one in changes_without_warning(explained)]
 
 
 def harms_on_fresh_seeds(case: Case, scenario: Json, sets: list[str], worst: Json,
@@ -99,22 +99,22 @@ def adds_harm_on_more_seeds(case: Case, scenario: Json, sets: list[str], worst: 
 
 @law("fix")
 def fix_shrinks_harm(case: Case) -> Iterator[str]:
-    """On seeds that `explain` did not use, every advised fix shrinks the most serious harm that `run` reports, and adds
-    no other harm. `explain` does not say that nothing is wrong with a run that has a harm."""
+    """On seeds that `explain` did not use, every change without a warning shrinks the most serious harm that `run` reports,
+    and adds no other harm. `explain` does not say that nothing is wrong with a run that has a harm."""
     scenario, worst = harmed_incident(case)
     explained, harm = explanation(case, "incident", scenario), worst["name"]
     if "had no harm" in json.dumps(explained):
         yield f"nothing is wrong, despite {harm}"
-    for fix in (one for one in explained["advice"] if one["helps"]):
+    for fix in changes_without_warning(explained):
         case.count("fix", scenario)
         before, covered, size_before, outages_before = harms_on_fresh_seeds(case, scenario, [], worst)
         after, _, size, outages = harms_on_fresh_seeds(case, scenario, fix["set"], worst)
         if before[harm] and size > 0.9 * size_before:
-            yield f"{fix['does']} leaves {size:g} of {size_before:g} {harm}: {after} instead of {before}"
+            yield f"{fix['text']} leaves {size:g} of {size_before:g} {harm}: {after} instead of {before}"
         if harm == "long-outage" and before[harm] and outages > outages_before:
-            yield f"{fix['does']} only moves the outage: {outages:g} ms instead of {outages_before:g}"
+            yield f"{fix['text']} only moves the outage: {outages:g} ms instead of {outages_before:g}"
         if adds_harm(after, covered) and adds_harm_on_more_seeds(case, scenario, fix["set"], worst):
-            yield f"{fix['does']} adds a harm: {after} instead of {before}"
+            yield f"{fix['text']} adds a harm: {after} instead of {before}"
 
 
 @law("fix")

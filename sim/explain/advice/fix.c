@@ -16,10 +16,10 @@
 /* Fixes with the same effort are listed in the order of these functions. */
 typedef void fix_proposer(struct fixes *fixes);
 static fix_proposer *const makers[] = {
-    propose_raft_option_fixes, propose_timer_fixes,    propose_procedure_fixes,
-    propose_membership_fixes,  propose_topic_fixes,    propose_client_fixes,
-    propose_fault_removals,    propose_snapshot_fixes, extend_fixes_to_all_nodes,
-    propose_undoing_settings,
+    propose_raft_option_fixes,  propose_timer_fixes,      propose_procedure_fixes,
+    propose_membership_fixes,   propose_topic_fixes,      propose_client_fixes,
+    propose_client_retry_fixes, propose_fault_removals,   propose_snapshot_fixes,
+    extend_fixes_to_all_nodes,  propose_undoing_settings,
 };
 
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
@@ -49,37 +49,34 @@ const char *fix_price(const struct fix *fix)
                 fix->second && fix->second != fix->kind ? fix->second->price : NULL);
 }
 
-struct fix *fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
+struct fix pair_of_fixes(const struct fix *first, const struct fix *second)
 {
-    struct fix *pair = fix_add(pairs, first->kind);
     /* Describe a change to the cluster before an operation that moves its leader. But an "If"
      * comes first, because the gain needs both fixes. */
     bool swaps = first->assumes_plan != second->assumes_plan
                      ? second->assumes_plan
                      : first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
     const struct fix *const both[] = {swaps ? second : first, swaps ? first : second};
-    const char *does[countof(both)], *instructions[countof(both)];
-    for (size_t i = 0; i < countof(both); i++) {
-        instructions[i] =
-            JOIN(" ", fix_instruction(both[i]), IF(*both[i]->own, "(%s)", both[i]->own));
-        does[i] = JOIN(". ", instructions[i], fix_reason(both[i]));
-        pair->traits |= both[i]->traits;
-        pair->shortens |= both[i]->shortens;
-        pair->lengthens |= both[i]->lengthens;
-        pair->is_setting |= both[i]->is_setting;
-        pair->only_mitigates |= both[i]->only_mitigates;
+    const char *does[countof(both)];
+    for (size_t i = 0; i < countof(both); i++)
+        does[i] = JOIN(" ", fix_instruction(both[i]), IF(*both[i]->own, "(%s)", both[i]->own));
+    struct fix pair = {
+        first->kind,
+        second->kind,
+        .does = str("%s, and %c%s", does[0], tolower((unsigned char)*does[1]), does[1] + 1),
+        .own = JOIN(", ", both[0]->own, both[1]->own),
+        .effort = first->effort > second->effort ? first->effort : second->effort,
+        .traits = first->traits | second->traits,
+        .waited_ns = max_u64(first->waited_ns, second->waited_ns),
+        .shortens = first->shortens || second->shortens,
+        .is_setting = first->is_setting || second->is_setting};
+    variant_append_changes(&pair.variant, &first->variant);
+    variant_append_changes(&pair.variant, &second->variant);
+    if (first->late.sets.count || second->late.sets.count) {
+        variant_append_changes(&pair.late, first->late.sets.count ? &first->late : &first->variant);
+        variant_append_changes(&pair.late,
+                               second->late.sets.count ? &second->late : &second->variant);
     }
-    variant_append_changes(&pair->variant, &first->variant);
-    variant_append_changes(&pair->variant, &second->variant);
-    pair->second = second->kind;
-    pair->undone = first->undone;
-    pair->second_undone = second->undone;
-    pair->effort = first->effort > second->effort ? first->effort : second->effort;
-    pair->does =
-        str("%s. In addition, %c%s", does[0], tolower((unsigned char)*does[1]), does[1] + 1);
-    pair->both_instructions = str("%s, and %c%s", instructions[0],
-                                  tolower((unsigned char)*instructions[1]), instructions[1] + 1);
-    pair->condition = first->condition ? first->condition : second->condition;
     return pair;
 }
 
@@ -255,8 +252,11 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     for (size_t i = 0;
          before->elector == &elector_kraft && !*fix->own && i < fix->variant.sets.count; i++)
         fix->own = kafka_timer_text(after, fix->variant.sets.items[i]);
+    if (fix->undone && *fix->own) { /* `own` has the system's name and its default value */
+        fix->does = "Go back to the default of a setting";
+        fix->condition = str("a setting other than the default %s", fix->own);
+    }
     if (fix->assumes_plan) { /* the operator's procedure is then no certain cause either */
-        fix->summary = fix_instruction(fix);
         fix->does = str("If the downtime was planned, %c%s", tolower((unsigned char)*fix->does),
                         fix->does + 1);
         fix->condition = NULL;
@@ -264,7 +264,6 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     fix->is_setting = is_configuration_change(fix);
     fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);
-    fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
 }
 
 /* Returns true if the goal's measure ignores a node that is down, however far behind that is. */
@@ -294,6 +293,13 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
     return true;
 }
 
+/* Halving a timeout may be the same as going back to its default. Two procedures differ even if
+ * they use the same command. */
+static bool give_same_real_settings(const struct fix *a, const struct fix *b)
+{
+    return a->is_setting && b->is_setting && *a->own && strcmp(a->own, b->own) == 0;
+}
+
 /* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
  * the scenario, and it differs from the `kept` fixes. If so, also fills in the fix's flags
  * and real settings. */
@@ -313,8 +319,8 @@ static bool check_and_fill_in_fix(const struct fixes *fixes, const struct fixes 
         ok = changed.clients[i].listens || !fixes->scenario->clients[i].listens;
     if (ok)
         fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
-    for (size_t i = 0; ok && *fix->own && i < kept->count; i++)
-        ok = !(fix->undone || kept->items[i].undone) || strcmp(kept->items[i].own, fix->own) != 0;
+    for (size_t i = 0; ok && i < kept->count; i++)
+        ok = !give_same_real_settings(&kept->items[i], fix);
     scenario_close(&changed);
     return ok;
 }
