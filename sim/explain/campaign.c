@@ -209,8 +209,11 @@ static const char *deviation_text(const struct explain *explain, uint32_t at)
     if (start->blocked_to_ns > start->restart.at_ns)
         return str("%s had been blocked from %s to %s.", node, str_at(start->blocked_from_ns),
                    str_at(min_u64(start->blocked_to_ns, campaign->at_ns)));
+    uint32_t factor = explain->cluster->nodes[campaign->node]->host.restart_factor;
+    const struct fault_query set = {.node = campaign->node, .effects = EFFECT(SETS_TIMEOUT)};
     if (timer_expired_on_schedule(explain, at))
-        return "";
+        return IF(factor > 1 && start->drawn > start->high && !fault_find(explain->cluster, set),
+                  "Its first timeout after its restart was %u times as long as usual.", factor);
     if (start->skipped)
         return str("After starting up, %s had shortened that timeout by %" PRIu64
                    " ticks (skip_first_ticks).",
@@ -311,7 +314,7 @@ static const char *group_text(const struct explain *explain, uint32_t at,
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         bool alike = ballot->a == first->a && (answer == ANSWER_LEASE || ballot->b == first->b);
-        alike |= answer == ANSWER_LOG && is_brief(explain);
+        alike |= answer == ANSWER_HELD || (answer == ANSWER_LOG && is_brief(explain));
         if (vote_request_outcome(campaign, ballot) != answer || !alike ||
             raft_set_has(said, ballot->voter) ||
             leads_itself(answer, ballot) != leads_itself(answer, first))

@@ -1,6 +1,5 @@
 /* Adds Raft's leaders, campaigns, quorums, members, snapshots and connections to a timeline. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
@@ -27,10 +26,10 @@ static const char *loss_text(const struct explain *explain, uint32_t index)
     if (fault && action_does(fault->action, EFFECT(KILLS)) && fault->began_ns == outage->begin_ns &&
         raft_set_count(&fault->hit) == 1 && raft_set_has(&fault->hit, outage->lost))
         return "";
-    const char *subject = str("%s ", name_of(explain, outage->lost));
-    return strncmp(cause, subject, strlen(subject)) == 0
-               ? str("The %s %s.", leader_noun(explain), cause)
-               : str("%swas the %s. %s.", subject, leader_noun(explain), str_capital(cause));
+    if (was_stopped_by_write(explain, index))
+        return str("%s was the %s. %s.", name_of(explain, outage->lost), leader_noun(explain),
+                   str_capital(cause));
+    return str("The %s %s.", leader_noun(explain), cause);
 }
 
 /* Without -v, only one delayed message is listed, and none that a fault blocked while it lasted. */

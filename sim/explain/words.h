@@ -1,8 +1,5 @@
 /* Defines the context of the run being explained, and helpers that name its nodes and faults in
- * text.
- *
- * A sentence that names a fault changes how later sentences refer to it (see `named`). So build
- * such sentences in separate statements, in the order in which they are read. */
+ * text. */
 #ifndef SIM_EXPLAIN_WORDS_H
 #define SIM_EXPLAIN_WORDS_H
 
@@ -20,8 +17,6 @@ struct explain {
     const struct cluster_state *cluster; /* same as run->cluster */
     const struct watch *watch;
     const struct explain_options *options;
-    /* the faults that the explanation has already named; NULL if each paragraph must stand alone */
-    struct map *named;
 };
 
 /* Returns true for the short explanation, which is printed without -v. */
@@ -63,12 +58,8 @@ const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *outage);
 /* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
 const char *dial_failure_phrase(const struct deed *fault);
-/* Returns a phrase that names the fault, as in "the crash of n1 (line 24)". Also marks the fault as
- * named, so that later sentences need not repeat it. */
+/* Returns a phrase that names the fault, as in "the crash of n1 (line 24)". */
 const char *fault_phrase_text(const struct explain *explain, const struct deed *fault);
-/* Like fault_phrase_text, but `note` follows the line number inside the parentheses. */
-const char *fault_with_note_text(const struct explain *explain, const struct deed *fault,
-                                 const char *note);
 /* Returns a clause such as " because of a crash (line 24)" for a sentence that already names the
  * node. Returns "" if `fault` is NULL. */
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault);

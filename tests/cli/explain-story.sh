@@ -70,3 +70,17 @@ holds "  even if a dead voter remains" lacks "HOW TO GET"
 
 holds "the timeline covers the subject, its figure and its faults in random incidents" \
     python3 -B tests/drawn/story_law.py "$program" "$folder" 1 "$(few_or_all 4 300)"
+
+# ---- the period holds all that adds to the verdict's figure ----
+
+plan s '{"duration": "60s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}}, "network": {"transport": "tcp"},
+    "objectives": {"terms.begun": "<= 3"}, "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},
+    {"at": "5s", "do": "isolate", "node": ["n4", "n5"], "for": "30s"}, {"at": "50s", "do": "crash", "node": "leader"}]}'
+explain
+holds "too many terms are shown as the campaigns of the isolated nodes, each in one row" \
+    says_like "isolation of n4 and n5.* (n4|n5) campaigned without success [0-9]{2} times.* (n4|n5) campaigned without success [0-9]{2} times"
+
+raft '"objectives": {"outage.total_ms": "<= 2s"},
+    "timeline": [{"at": "3s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "12s", "do": "crash", "node": "leader"}]'
+explain
+holds "a total has each of its outages" says_like "3.000 s The leader n. crashed.* without one.* 12.000 s The leader n. crashed.* without one"

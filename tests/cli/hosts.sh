@@ -117,7 +117,7 @@ tells "  and explain finds the timeouts too short for the disk" "The current tim
 run_explain slow --set disk.fsync=2ms --set 'timeline[0].fsync=700ms'
 tells "a slow write to BoltDB is compared with two usual syncs" "took 1.4 s (normally 4 ms)"
 run_explain killed "$(raft_option_flag new_leader_waits=4s)"
-tells "a client's wait that outlasts the election is reported" "completed no commands between 6.000 s and 11.983 s, although there was a leader"
+tells "a client's wait that outlasts the election is reported" "11.983 s Client 1 completed a command, after a wait of 5.98 s"
 run_explain restarted --set duration=60s
 tells "Vault's slow detection is traced to its first timeout" "after its restart was 3 times as long as usual"
 holds "each sync of BoltDB is as slow as the disk is when it begins" \

@@ -6,8 +6,8 @@ split=scenarios/kraft-split-vote.json
 run_on_scenario() { "$program" "$1" "$split" -v "${@:2}" >"$folder/out" 2>"$folder/err"; }
 
 run_on_scenario explain
-holds "explain says why the votes split" says_like 'The fetch timeout is not random.* [Ee]ach voted for itself'
-holds "explain names the epoch" says_like 'was elected in epoch 3'
+holds "explain shows the split vote" says_like 'had already voted for itself.* The vote of epoch 2 was split'
+holds "explain names the epoch" says_like 'votes in epoch 3, and won'
 holds "explain speaks of neither terms nor heartbeats" lacks -E '\<(terms?|heartbeats?)\>'
 holds "explain advises nothing that KRaft lacks" lacks -E 'check_quorum|async_storage'
 

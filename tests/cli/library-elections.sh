@@ -21,7 +21,7 @@ tells "  with each node's role, term, last entry and voters" 'all have the voter
     'n1 precandidate in term 3, last entry 3 of term 3' 'n2 precandidate in term 5, last entry 1 of term 1' 'n3 down'
 tells "  and the refuser's evidence" 'n2 refused (it was in term 5), but replied with term 3 instead of its own' \
     'n1 refused (its log was newer)'
-holds "  each repeated pre-vote is a round" says_like 'It campaigned [0-9]{2} times.* omits [0-9]{3} other rounds'
+holds "  each repeated pre-vote is a round" says_like 'pre-votes without success [0-9]{2,3} times.* It campaigned [0-9]{2} times'
 holds "  and an operator gets no advice" lacks -E 'Survive it|Start n3|QUORUM BACK'
 expect "JSON has the same" 0 "$program" explain "$folder/behind.json" --backend "$folder/libbuggy.so" --format json
 holds "  for each node" json_has '[.end_state[].what] == ["", "n1", "n2", "n3"] and .reruns == null'
@@ -33,12 +33,12 @@ plan stubborn '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "pa
 build_library buggy 's/int grant = vote->term == node->state.term/& \&\& vote->term > 2/'
 expect "a library that refuses votes for a while is explained" 0 "$program" explain "$folder/stubborn.json" -v --runs 1 \
     --backend "$folder/libbuggy.so"
-tells "  with what its voters did" 'rejected the request' 'the candidate got too few votes'
+tells "  with what its voters did" 'rejected the request' 'got only 1 of 3'
 holds "  and without an invented reason" lacks -E 'was behind|newer log|answered in time'
 plan stale '{"duration": "2s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}, "overrides": {"n1": {"start": {"term": 2, "log": [1, 1, 1]}},
     "n2": {"start": {"term": 2, "log": [2]}}, "n3": {"start": "never"}}}, "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"}]}'
 expect "a longer log of an older term is refused" 0 "$program" explain "$folder/stale.json" -v --runs 1 --backend "$folder/libbuggy.so"
-tells "  as behind" "log was behind"
+tells "  as behind" "n2 had a newer log"
 explain_bug "a vote that outlives its term" failover 's/term == node->state.term \? node->state.vote : 0/node->state.vote/'
 holds "  is dated" says_like 'it still held its vote for [a-z0-9]+ from term [0-9]+'
 explain_bug "a candidate that wants every vote" pair 's/return agree > voters \/ 2 /&+ (values == node->granted) /'

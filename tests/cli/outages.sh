@@ -79,7 +79,7 @@ check_run "  unless it is short" "harms == [] and m['apply.stall_ms'] == 900" "$
     --set 'timeline[1].node=n1' --set 'timeline[1].for=900ms'
 run_explain scenarios/leader-defragments.json
 tells "explain names the stall" "the state machine of n3 stalled for 20 s" "cause: the state machine stall on n3" \
-    "From 10.000 s to 30.000 s, n3 applied no entries"
+    "For 20 s, n3 applied no entries"
 holds "  and advises to move the leadership first" advised "Transfer leadership before maintenance" "etcdctl move-leader"
 holds "  and no timeout" eval '! advised timeout'
 refused "live cannot stall a state machine" 'live cannot do "apply-stall"' live "$file"
@@ -100,7 +100,7 @@ check_run "  and after a follower that never catches up" "harms == ['followers-b
     --set 'timeline[1]={"at": "27s", "do": "apply-stall", "node": "follower"}'
 run_explain "$file"
 holds "explain has the outage in its headline, and the stall later" \
-    says_in_order "^WARN there was no working leader for" "Also, the state machine of n1 stalled"
+    says_in_order "^WARN there was no working leader for" "the state machine of n1 stalled"
 "$program" sweep "$file" --runs 3 --jobs 1 --store "$folder/both.db" >"$folder/out"
 holds "a sweep names the outage first" says_in_order "WARN all 3 runs went a long time without a working leader" "had a stalled state machine"
 "$program" merge "$folder/both.db" >"$folder/out"

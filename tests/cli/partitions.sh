@@ -51,11 +51,11 @@ cat >"$folder/slow.json" <<'PLAN'
  "timeline": [{"at": "20s", "do": "disk-slow", "node": "b3", "fsync": "120ms", "for": "20s"}]}
 PLAN
 "$program" explain -v "$folder/slow.json" --runs 1 >"$folder/out"
-holds "a follower that is slow but in sync is named" says_like 'A SLOW REPLICA [^.]*b3'
+holds "a follower that is slow but in sync is named" says_like 'writes waited for b3, the slowest replica'
 holds "with the fault behind it" blamed "the disk slowdown on b3 (line 5)"
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
 "$program" explain -v "$folder/leader.json" --runs 1 >"$folder/out"
-holds "so is a leader with a slow disk" says_like 'A SLOW REPLICA [^.]*b1'
+holds "so is a leader with a slow disk" says_like 'writes waited for b1, the slowest replica'
 sed 's/"do": "disk-slow", "node": "b3", "fsync": "120ms"/"do": "partition", "sides": [["b1"], ["c1"]]/
     s/"60s"/"90s"/; s/"for": "20s"/"for": "40s"/' "$folder/slow.json" >"$folder/cut.json"
 "$program" explain -v "$folder/cut.json" --runs "$seeds" >"$folder/out"
@@ -83,10 +83,10 @@ holds "the results have the time to a new leader, and the producer's wait" \
 holds "partitions come before the controller's elections" said 'PARTITIONS.*LEADER AND ISR.*ELECTIONS'
 holds "the picture marks the leader that is cut off" said 'b1 LL*!!*l'
 silent explain --runs 1 --format json
-holds "a leader that is cut off leaves a gap" eval 'said "had no leader for" && lacks "got a new leader after"'
+holds "a leader that is cut off leaves a gap" eval 'said "had no working leader" && lacks "was being replaced"'
 silent explain --runs 1 --set 'timeline=[{"at": "20s", "do": "cut", "from": "b1", "to": "c1", "both": true}]' --format json
 holds "one that only the controller cannot reach leads until it is replaced" \
-    said "a new leader after $session (20.000 s to "
+    said "For $session, the leader of t/0 was being replaced"
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db"
 holds "a sweep begins with the failover of partitions, the producer's wait and the outages" said \
     "Failover partitions (isolate): p50 $session.* producer wait: p50 $timeout.* OUTAGES A partition could not commit writes in 10 of 10 runs"

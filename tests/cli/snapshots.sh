@@ -24,7 +24,7 @@ expect "  but not where followers take entries meanwhile" 0 "$program" run -v "$
 
 # TCP makes these reruns, and those of `compare` below, six times as slow.
 "$program" explain -v "$loop" --set network.transport=messages --seeds 5 >"$folder/out"
-holds "explain names the loop of snapshots" says "out of date when restored"
+holds "explain names the loop of snapshots" says "It was already out of date"
 holds "  and advises more trailing logs" says "(consul: raft_trailing_logs = "
 holds "  in 80 columns" fits
 "$program" explain -v "$starved" --seeds 5 >"$folder/out"

@@ -46,7 +46,8 @@ plan s '{"duration": "14s", "network": {"latency": {"lognormal": ["1ms", 0.5]}},
     "cluster": {"nodes": ["b1", "b2", "b3", "b4", "b5", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
     "topics": [{"name": "t", "partitions": 40}], "timeline": [{"at": "10s", "do": "stop", "node": "b1"}]}'
 run_explain -v
-tells "a partition that moved without downtime is not also leaderless" "It had no working leader for 1.11 ms" "In 7 of the 39 other partitions, the leader was lost, stuck or being replaced for"
+holds "a partition that moved without downtime is not also leaderless" \
+    eval 'says "For 27.7 ms, the leader of t/19 was being replaced" && lacks "had no working leader"'
 
 echo 'color: red' >"$folder/other.yaml"
 expect "unknown settings are refused" 2 "$program" new --preset kraft --settings "$folder/other.yaml"

@@ -17,7 +17,7 @@ plan blocked '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "et
     "timeline": [{"at": "5s", "do": "disk-stall", "node": ["n1", "n2", "n3"], "for": "9s"}]}'
 expect "all disks stall" 0 "$program" explain -v "$folder/blocked.json"
 holds "nodes that are up and blocked could not respond" says_like "[Nn]o voter could respond"
-tells "nobody is said to have campaigned" "No node campaigned."
+holds "nobody is said to have campaigned" lacks "asked for"
 holds "  so votes are not blamed" lacks -E '\b[Vv]otes\b'
 
 plan alone '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "hashicorp-1.6"}},
