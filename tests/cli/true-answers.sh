@@ -33,7 +33,7 @@ tells "a calm run does not explain measured elections" "real cluster had 30 lead
 write_scenario tikv '{"at": "30s", "do": "disk-slow", "node": "leader", "for": "100s", "fsync": "4s"}'
 run_explain --set duration=150s --format json
 holds "the wait that a fix leaves excludes the cold start" \
-    jq -e '.advice[0] | .without_before_ms > 90000 and .without_ms < 100' "$folder/out"
+    reruns_have 'written.this_seed.measure > 90000 and without[0].this_seed.measure < 100'
 
 stall='{"at": "10s", "do": "apply-stall", "node": "leader", "for": "20s"}'
 write_scenario nomad "$stall" && run_explain -v
@@ -46,7 +46,8 @@ plan s '{"duration": "14s", "network": {"latency": {"lognormal": ["1ms", 0.5]}},
     "cluster": {"nodes": ["b1", "b2", "b3", "b4", "b5", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
     "topics": [{"name": "t", "partitions": 40}], "timeline": [{"at": "10s", "do": "stop", "node": "b1"}]}'
 run_explain -v
-tells "a partition that moved without downtime is not also leaderless" "It had no working leader for 1.11 ms" "In 7 of the 39 other partitions, the leader was lost, stuck or being replaced for"
+holds "a partition that moved without downtime is not also leaderless" \
+    eval 'says "For 27.7 ms, the leader of t/19 was being replaced" && lacks "had no working leader"'
 
 echo 'color: red' >"$folder/other.yaml"
 expect "unknown settings are refused" 2 "$program" new --preset kraft --settings "$folder/other.yaml"
