@@ -50,7 +50,8 @@ function contentPolicy(module, scenario, script, style) {
   const picture = runCommand(module, {words: ['plot', '--out', '.'], scenario, keep: '.html'}).file;
   const [, pictureStyle, pictureScript] = /style-src ('[^']+'); script-src ('[^']+')/.exec(picture);
   const hash = text => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
-  return `default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; worker-src blob:; ` +
+  // Firefox saves the picture as SVG or PNG only if its frame may load a blob.
+  return `default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; worker-src blob:; frame-src blob:; ` +
     `style-src ${hash(style)} ${pictureStyle}; script-src ${hash(script)} ${pictureScript} 'wasm-unsafe-eval'`;
 }
 
