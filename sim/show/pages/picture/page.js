@@ -176,9 +176,11 @@ function nearestOutage(facts, period) {
   return [nearest, overlaps[nearest]];
 }
 
+/* Returns true if the verdict is about outage `i`, and its timeline has a row in that outage. */
 function isOutageOfVerdict(facts, i) {
-  const [nearest, overlap] = facts.timeline?.length ? nearestOutage(facts, facts.subject) : [];
-  return i === nearest && overlap >= 0;
+  const [nearest, overlap] = facts.timeline?.length ? nearestOutage(facts, facts.subject) : [], {at, end} = facts.outages[i];
+  const isInOutage = time => time !== null && at - 1000 <= time && time <= (end ?? facts.end);
+  return i === nearest && overlap >= 0 && facts.timeline.some(({what}) => isInOutage(parseTime(what)));
 }
 
 const showVerdictTimeline = scene => showTimeline(scene, 'What happened', scene.run.facts.timeline);
