@@ -36,6 +36,7 @@ async function launchFirefox() {
   const browser = await firefox.launch({channel: 'moz-firefox', executablePath: process.env.FIREFOX, downloadsPath,
     firefoxUserPrefs: {
       'dom.events.testing.asyncClipboard': true, // This replaces the clipboard's permissions.
+      'browser.download.alwaysOpenPanel': false, // The panel would take the keyboard.
       'ui.useOverlayScrollbars': 1}}); // As in Chromium, scrollbars take no room.
   const newPage = browser.newPage.bind(browser);
   browser.newPage = async (options = {}) => {

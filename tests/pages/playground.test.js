@@ -74,8 +74,7 @@ playgroundTest('clicks crash, pause and cut at the cursor, keep the cursor and z
   assert.match(await text(frame, '#faults'), /crash n4.*pause n5.*cut/);
   await page.locator('#undo').click();
   await waitForResult(page);
-  await frame.locator('#clock').click(); // In Firefox, only a click gives a frame the keyboard.
-  await page.keyboard.press('Control+z');
+  await frame.locator('#picture').press('Control+z');
   await frame.locator('#faults').filter({hasNotText: 'pause'}).waitFor();
   await page.locator('#undo').click();
   assert.equal(await downloadScenario(page), SPLIT_VOTE);
