@@ -115,11 +115,11 @@ char **argv_of_design(const struct arguments *all, size_t design, int *argc)
     return argv;
 }
 
-const char *command_for_page(const struct arguments *all)
+const char *command_for_page(const struct command *command, const struct arguments *all)
 {
-    struct strs words = STRS(str_shell(shown_path(*all->argv)), "compare");
+    struct strs words = STRS(str_shell(shown_path(*all->argv)), command->name);
     for (const struct argument *one = all->items; one < all->items + all->count; one++)
-        if (!metric_list_contains("out title jobs summary format color", one->name))
+        if (!metric_list_contains("out title jobs summary junit format color", one->name))
             for (int word = 0; word < one->count; word++)
                 strs_add(&words, str_shell(shown_path(all->argv[one->first + word])));
     return strs_join(words, " ");

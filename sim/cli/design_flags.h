@@ -21,6 +21,7 @@ struct arguments {
     size_t count;
 };
 
+#define NO_CLUSTER_FLAGS SIZE_MAX
 /* `cluster_at` is the offset of the struct cluster_flags within the command's flags. Mistakes are
  * left for flags_read to report. */
 struct arguments list_arguments(const struct command *command, size_t cluster_at, int argc,
@@ -34,7 +35,7 @@ bool check_design_arguments(const struct arguments *all, struct error *error);
 char **argv_of_design(const struct arguments *all, size_t design, int *argc);
 /* Returns the command for a page that is passed on. It omits the flags that only concern this
  * machine, such as --out and --jobs, and the folders of absolute paths. */
-const char *command_for_page(const struct arguments *all);
+const char *command_for_page(const struct command *command, const struct arguments *all);
 /* Returns a name such as "2+2+1" or "5 voters", or NULL if no such flag tells all designs apart. */
 const char *name_design_by_flags(const struct arguments *all, size_t design,
                                  const struct cluster_spec *cluster);

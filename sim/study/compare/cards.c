@@ -163,10 +163,16 @@ static struct web_tile *card_of_metric(const struct subject *subject,
     return strcmp(subject->measure, RESULTS_WAIT) == 0 ? wait : NULL;
 }
 
-void add_result_cards(const struct subject *subject, const struct card_side *sides, uint32_t count,
-                      struct doc *doc)
+static bool have_same_values(const struct web_tile *one, const struct web_tile *other)
 {
-    must(count == 1 || count == 2);
+    return strcmp(one->numbers[0].value, other->numbers[0].value) == 0 &&
+           strcmp(one->numbers[1].value, other->numbers[1].value) == 0;
+}
+
+void add_result_cards(const struct subject *subject, const struct web_tile *quoted,
+                      const struct card_side *sides, uint32_t count, struct doc *doc)
+{
+    must(count == 2 || (count == 1 && !quoted));
     const struct results *a = sides[0].results, *b = sides[count - 1].results;
     struct web_tile cards[RESULT_KINDS] = {0}, wait = {0};
     for (uint32_t side = 0; side < count; side++) {
@@ -192,8 +198,11 @@ void add_result_cards(const struct subject *subject, const struct card_side *sid
         first = subject_card(&other, sides, count);
     }
     struct web_tile *changed = card_of_metric(subject, cards, &wait);
+    bool adds_quoted = quoted && !(changed && have_same_values(quoted, changed));
+    if (adds_quoted)
+        add_card(*quoted, count, doc);
     if (changed) {
-        changed->decided = true;
+        changed->decided = !adds_quoted;
         add_card(*changed, count, doc);
         changed->title = NULL;
     }

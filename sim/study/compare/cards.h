@@ -25,9 +25,12 @@ bool is_about_cold_start(const struct subject *subject, const struct results *re
                          const struct scenario *scenario);
 /* Adds the cards for one side, or for A and B. The subject gets the first card, and a missed
  * objective comes next unless the subject has a card of its own. Convergence and failover share a
- * card if their figures are equal. */
-void add_result_cards(const struct subject *subject, const struct card_side *sides, uint32_t count,
-                      struct doc *doc);
+ * card if their figures are equal.
+ *
+ * `quoted` has the two figures that a comparison's verdict quotes, or is NULL. It comes first,
+ * unless the subject's card has them. */
+void add_result_cards(const struct subject *subject, const struct web_tile *quoted,
+                      const struct card_side *sides, uint32_t count, struct doc *doc);
 /* Returns the value and caption of an objective's result on a card. */
 struct web_number objective_on_card(const struct objective_answer *answer);
 /* Returns the value and caption of a result that stands beside that of `other`. A cold start never

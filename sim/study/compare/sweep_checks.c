@@ -15,18 +15,26 @@ static struct first_miss describe_missed_limit(const char *kind, const struct ex
     return missed;
 }
 
+bool is_failed_check(const struct sweep *sweep, const struct expectation_result *one)
+{
+    const struct expectations *checks = &sweep->scenario->sweep_expect;
+    bool happened = sweep->answers[one->expectation - checks->items].samples > 0;
+    return happened && !one->held && !one->in_doubt && one->bound && check_side(one) == CHECK_WORSE;
+}
+
+const struct expectation_result *first_failed_check(const struct sweep *sweep)
+{
+    for (uint32_t i = 0; i < sweep->finding_count; i++)
+        if (is_failed_check(sweep, &sweep->findings[i]))
+            return &sweep->findings[i];
+    return NULL;
+}
+
 struct first_miss describe_first_failed_check(const struct sweep *sweep)
 {
-    struct first_miss missed = {.name = ""};
-    const struct expectations *checks = &sweep->scenario->sweep_expect;
-    for (uint32_t i = sweep->finding_count; i-- > 0;) {
-        const struct expectation_result *one = &sweep->findings[i];
-        bool happened = sweep->answers[one->expectation - checks->items].samples > 0;
-        if (happened && !one->held && !one->in_doubt && one->bound &&
-            check_side(one) == CHECK_WORSE)
-            missed = describe_missed_limit("check", one->expectation, one->bound, one->got_text);
-    }
-    return missed;
+    const struct expectation_result *one = first_failed_check(sweep);
+    return one ? describe_missed_limit("check", one->expectation, one->bound, one->got_text)
+               : (struct first_miss){.name = ""};
 }
 
 struct first_miss describe_first_missed_objective(const struct objective_answers *answers)

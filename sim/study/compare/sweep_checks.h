@@ -11,8 +11,11 @@ struct first_miss {
     char value[200];
 };
 
-/* Returns the first check whose value is clearly worse than its limit; its name is empty if there
- * is none. */
+/* Returns true if this one of the sweep's findings is clearly worse than its limit. */
+bool is_failed_check(const struct sweep *sweep, const struct expectation_result *one);
+/* Returns the first such finding, or NULL. */
+const struct expectation_result *first_failed_check(const struct sweep *sweep);
+/* Describes that finding; the name is empty if there is none. */
 struct first_miss describe_first_failed_check(const struct sweep *sweep);
 /* Returns the first missed objective; its name is empty if there is none. */
 struct first_miss describe_first_missed_objective(const struct objective_answers *answers);

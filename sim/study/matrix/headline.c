@@ -158,7 +158,7 @@ const char *matrix_summary(const struct matrix *matrix)
         describe_undecided_rows(matrix),
         IF(matrix->has_named && !matrix->metrics[0].named,
            "These runs have no value for --metric, so nothing was judged."),
-        describe_harms(matrix), matrix_findings_text(matrix),
+        describe_harms(matrix), describe_failed_sweep_check(matrix), matrix_findings_text(matrix),
         IF(!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS, "No harm was found."),
-        summarise_failed_checks(matrix), describe_failed_sweep_check(matrix));
+        summarise_failed_checks(matrix));
 }

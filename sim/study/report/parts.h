@@ -38,6 +38,9 @@ void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *
 
 const char *describe_longest_failover(const struct study *study);
 
+/* `of` points to a struct study. */
+void report_write_csv(const void *of, FILE *out);
+
 /* Parts of the page; report.c has their order. */
 void part_verdict(const struct report_page *report_page, struct doc *doc);
 void part_remarks(const struct report_page *report_page, struct doc *doc);
@@ -47,6 +50,7 @@ void part_tiles(const struct report_page *report_page, struct doc *doc);
 void part_plan(const struct report_page *report_page, struct doc *doc);
 void part_expected(const struct report_page *report_page, struct doc *doc);
 void part_times(const struct report_page *report_page, struct doc *doc);
+void part_download(const struct report_page *report_page, struct doc *doc);
 void part_compared(const struct report_page *report_page, struct doc *doc);
 void part_terms(const struct report_page *report_page, struct doc *doc);
 void part_failures(const struct report_page *report_page, struct doc *doc);

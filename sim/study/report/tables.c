@@ -11,7 +11,7 @@
 void part_tiles(const struct report_page *report_page, struct doc *doc)
 {
     const struct card_side side = card_side_of_sweep(&report_page->study->sweep);
-    add_result_cards(&report_page->study->subject, &side, 1, doc);
+    add_result_cards(&report_page->study->subject, NULL, &side, 1, doc);
 }
 
 /* All that the terminal says of a result. */
@@ -99,6 +99,12 @@ void part_times(const struct report_page *report_page, struct doc *doc)
     doc_print(doc, "</div>\n<div class=\"beside\">\n");
     add_figures(report_page, PLACE_TIMES, doc);
     doc_print(doc, "</div>\n</div>\n");
+}
+
+void part_download(const struct report_page *report_page, struct doc *doc)
+{
+    (void)report_page;
+    web_csv_link(doc, "these figures, and those of every other metric,");
 }
 
 /* ---- terms ---- */

@@ -52,6 +52,17 @@ static struct grid quantiles_grid(const char *first)
     return grid;
 }
 
+/* A page leaves out the column of p99.9 if no row has enough samples for it. */
+static void hide_empty_tail(struct grid *grid, bool has_tail, const struct doc *doc)
+{
+    grid->columns[1 + QUANTILES].hidden = doc->format == DOC_HTML && !has_tail;
+}
+
+static bool has_last_quantile(const struct summary *summary)
+{
+    return sweep_quantile(summary, QUANTILES - 1).at.known;
+}
+
 /* In text intervals cost a line, so only a total has them. */
 static void add_quantiles(struct grid *grid, const struct summary *summary, bool total,
                           const struct doc *doc)
@@ -184,6 +195,7 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
     bool means = doc->format != DOC_TEXT; /* text has them in a line below the table */
     struct grid grid = quantiles_grid(means ? "mean" : "min");
+    bool has_tail = false;
     grid.caption = str(
         "%s, n = %s%s%s%s", caption, str_count(total->count + total->unended),
         IF(total->unended, " (%s unfinished, ranked slowest)", str_count(total->unended)),
@@ -197,7 +209,9 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
         GRID_ROW(&grid, rows[i].title)->paint = summary == total ? PAINT_TITLE : PAINT_NONE;
         grid_add_cell(&grid, sweep_grid_cell(first, doc));
         add_quantiles(&grid, summary, summary == total && !brief, doc);
+        has_tail |= has_last_quantile(summary);
     }
+    hide_empty_tail(&grid, has_tail, doc);
     doc_grid(doc, &grid);
 }
 
@@ -242,7 +256,7 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
         {"ISR expands", "partition.isr_expands"},
     };
     bool means = doc->format != DOC_TEXT;
-    bool cut_short = false;
+    bool cut_short = false, has_tail = false;
     struct grid grid = quantiles_grid(means ? "mean" : "");
     for (size_t i = 0; i < countof(rows); i++) {
         const struct summary *summary = sweep_find(sweep, rows[i].metric);
@@ -253,7 +267,9 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
         GRID_ROW(&grid, rows[i].title, IF(means, "%s", sweep_number(summary->mean.number)));
         add_quantiles(&grid, summary, false, doc);
         cut_short |= summary->max_at_least || summary->quantiles[QUANTILES - 1].at_least;
+        has_tail |= has_last_quantile(summary);
     }
+    hide_empty_tail(&grid, has_tail, doc);
     doc_grid(doc, &grid);
     if (cut_short && doc->format == DOC_TEXT)
         DOC_SAY(doc, "Values marked >= are lower bounds, because the run ended first.",
