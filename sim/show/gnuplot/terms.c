@@ -1,8 +1,9 @@
 #include "sim/show/gnuplot/terms.h"
 
+#include <string.h>
+
 #include "sim/base/html.h"
 #include "sim/observe/run/expectation.h"
-#include "sim/show/judgement.h"
 
 static const struct term {
     unsigned group; /* 0: every page uses it */
@@ -31,8 +32,14 @@ static const struct term {
     {TERMS_PHASES, FOR_TOPICS, "detect, elect, publish",
      "The phases of a partition's failover: noticing that its leader is gone, choosing another, "
      "and telling that broker."},
+    {TERMS_TIMEOUTS, FOR_ALL, "needless election", "An election that replaces a healthy leader."},
     {TERMS_TIMEOUTS, FOR_ALL, "split vote", "An election in which no candidate gets a majority."},
 };
+
+const char *metric_meaning(const struct metric *metric)
+{
+    return str("%.*s", (int)strcspn(metric->help, ".;"), metric->help);
+}
 
 static const char *definition(const char *name, const char *meaning)
 {
@@ -46,8 +53,9 @@ static void add_metrics(const struct expectations *limits, struct strs *definiti
         struct metric_ref ref;
         const char *statistic;
         if (!one->word && expectation_resolve(one, &ref, &statistic))
-            strs_add_once(definitions,
-                          definition(one->metric, with_full_stop(str_capital(ref.metric->help))));
+            strs_add_once(
+                definitions,
+                definition(one->metric, str("%s.", str_capital(metric_meaning(ref.metric)))));
     }
 }
 

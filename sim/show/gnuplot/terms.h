@@ -2,6 +2,7 @@
 #ifndef SIM_SHOW_GNUPLOT_TERMS_H
 #define SIM_SHOW_GNUPLOT_TERMS_H
 
+#include "sim/observe/measure/measure.h"
 #include "sim/scenario/scenario.h"
 #include "sim/show/document.h"
 
@@ -12,6 +13,8 @@ enum page_terms {
     TERMS_TIMEOUTS = 4
 };
 
+/* Returns the first clause of the metric's help, without the special cases that follow it. */
+const char *metric_meaning(const struct metric *metric);
 /* Adds the section. `groups` is a set of page_terms. The metrics that the scenario's objectives and
  * sweep.expect name are explained too; `scenario` is NULL for a page about several. */
 void web_terms(unsigned groups, const struct scenario *scenario, struct doc *doc);

@@ -28,7 +28,10 @@ const struct chart *chart_at(size_t index)
 
 void chart_note(const struct study *study, struct diagram *diagram)
 {
-    text_add(&diagram->note, "%s", str_shortened(study->own.scenario.name, NAME_COLUMNS));
+    const struct scenario *scenario = &study->own.scenario;
+    text_add(&diagram->note, "%s",
+             JOIN("; ", study->other_count ? "" : scenario->preset,
+                  str_shortened(scenario->name, NAME_COLUMNS)));
     text_add(&diagram->note, ", seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
              study->own.range.last);
 }

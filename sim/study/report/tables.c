@@ -73,7 +73,8 @@ static void add_sentence(const struct group *group, struct doc *doc)
 void part_times(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
-    DOC_SAY(doc, describe_longest_failover(study));
+    bool is_told_above = study->subject.kind == SUBJECT_METRIC && report_page->drawn;
+    DOC_SAY(doc, is_told_above ? "" : describe_longest_failover(study));
     add_result(study, RESULT_FAILOVER, doc);
     add_result(study, RESULT_CONVERGENCE, doc);
     add_outage_lines(study, doc);
@@ -167,8 +168,8 @@ void part_terms(const struct report_page *report_page, struct doc *doc)
         if (!study->groups[i].partitions)
             add_terms(&grid, study, &study->groups[i], doc);
     doc_grid(doc, &grid);
-    DOC_SAY(doc, str("Terms with no winner, across all runs: %s.",
-                     sweep_failed_terms_text(&study->sweep)));
+    DOC_SAY(doc, IF(!report_page->drawn, "Terms with no winner, across all runs: %s.",
+                    sweep_failed_terms_text(&study->sweep)));
     DOC_SAY(doc,
             str("Elections that replaced a healthy leader: %s.", sweep_unplanned(&study->sweep)));
 }
