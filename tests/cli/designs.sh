@@ -137,7 +137,7 @@ expect "two values of min ISR are compared on two sites" 0 brokers --brokers 2+2
 tells "  with the lower, a write can be in one site only" "With ISR 2, one site holds min ISR replicas."
 holds "  so it is not best" lacks "is best"
 tells "  the notes say what stops both, what is not tested, and how producers write" \
-    'Every design is down under "all replicas fail in turn".' "A cut between sites is not tested" "Producers use acks=all."
+    'Every design is down under "replicas fail in turn".' "A cut between sites is not tested" "Producers use acks=all."
 expect "replicas and min ISR are compared on three sites" 0 brokers --brokers 3 --replicas 3 --min-isr 2 --replicas 3 --min-isr 3 \
     --replicas 2 --min-isr 2 --only crash,loss
 holds "  they name the designs" says_like '^RF 3/ISR 2 is the only design that survives the loss of a broker\.'

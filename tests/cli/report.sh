@@ -24,7 +24,7 @@ class Page(html.parser.HTMLParser):
         for key, value in attributes:
             if key == "id" and value in self.ids:
                 self.wrong.append(f"id {value} twice")
-            if key in ("src", "onerror") or (key == "href" and not value.startswith(("#", "runs/", "./"))):
+            if key in ("src", "onerror") or (key == "href" and not value.startswith(("#", "runs/", "./", "results.csv"))):
                 self.wrong.append(f"{tag} {key}")
             if key == "id":
                 self.ids.add(value)

@@ -121,6 +121,20 @@ test('a failing report opens with its faults, and a timeline beside the chart th
 });
 
 /* These commands write pages that compare settings. Unlike `report`, they print the page's path on the last line. */
+test('on a phone, the intervals of neighbouring phases stay apart', async () => {
+  const page = await open(report('leader-crash'), 360);
+  const gaps = await page.locator('.tables tbody tr').evaluateAll(rows => rows.flatMap(row => {
+    const boxes = [...row.querySelectorAll('td small')].map(small => {
+      const range = document.createRange();
+      range.selectNodeContents(small);
+      return range.getBoundingClientRect();
+    });
+    return boxes.slice(1).map((box, index) => box.left - boxes[index].right);
+  }));
+  assert.ok(gaps.length && Math.min(...gaps) >= 5, `${gaps}`);
+  await page.close();
+});
+
 const settings = {
   compare: ['compare', 'scenarios/leader-crash.json', '--set', 'cluster.raft.pre_vote=false', '--runs', '500'],
   'compare of Kafka': ['compare', 'scenarios/kraft-zone-lost.json', '--set', 'disk.fsync="9ms"', '--runs', '20'],
@@ -130,8 +144,8 @@ const settings = {
     '--runs', '100', '--budget', '100ms']};
 
 /* Failover and convergence share a card here. Clients add one for waits, and a harm adds a card and a timeline. Twenty runs
- * are too few for a chart of the tail. */
-const cardsAndCharts = {compare: [2, 2], 'compare of Kafka': [3, 1], 'compare of a harm': [4, 3], tune: [3, 2]};
+ * are too few for a chart of the tail. A verdict that quotes p99 adds a card for it. */
+const cardsAndCharts = {compare: [3, 2], 'compare of Kafka': [3, 1], 'compare of a harm': [4, 3], tune: [3, 2]};
 
 /* Runs the command `settings[name]`, and returns the path of the HTML page that it wrote. */
 function writeComparisonPage(name) {
@@ -193,7 +207,7 @@ for (const width of [1200, 390]) {
 
   test(`at ${width} px the pointer on a point that gnuplot drew shows its values`, async () => {
     const page = await open(study('2 values'), width);
-    const point = page.locator('svg:visible').first().locator('g:has(> title:text-is("p50")) use').last();
+    const point = page.locator('figure:has([href="./leader-crash.svg"]) svg:visible').locator('g:has(> title:text-is("p50")) use').last();
     await point.scrollIntoViewIfNeeded();
     const box = await point.boundingBox(), [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
     await page.mouse.move(x, y);

@@ -160,6 +160,20 @@ struct result_summary summarise_main_result(const struct compare_report *report)
     return summarise_change(&b->change, false, comparison_to_chart(report));
 }
 
+bool find_quoted_figures(const struct compare_report *report, const struct subject *subject,
+                         struct web_tile *card)
+{
+    if (subject->kind != SUBJECT_METRIC && subject->kind != SUBJECT_TIMEOUT)
+        return false;
+    const struct result_summary summary = summarise_main_result(report);
+    if (subject->kind == SUBJECT_TIMEOUT && summary.kind == SUMMARY_OF_TIMES)
+        return false; /* that time is the gain, not the risk that the verdict names */
+    *card = (struct web_tile){result_summary_heading(&summary),
+                              {{summary.texts[0], ""}, {summary.texts[1], ""}},
+                              .decided = true};
+    return true;
+}
+
 struct result_summary summarise_for_first_chart(const struct compare_report *report)
 {
     const struct result_summary lead = summarise_main_result(report);

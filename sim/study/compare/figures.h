@@ -29,7 +29,12 @@ struct result_summary summarise_main_result(const struct compare_report *report)
 /* Returns the main result, unless the verdict begins with a timeout that is too short and B changed
  * leaders more often. The chart then shows those changes, not the time that B gained. */
 struct result_summary summarise_for_first_chart(const struct compare_report *report);
-/* The same without objectives: the change's overriding reason, else its main harm, else `metric`.
+/* Fills a card with the two figures that the verdict quotes. Returns false if the subject has a
+ * card of its own, as an objective or a harm does. */
+bool find_quoted_figures(const struct compare_report *report, const struct subject *subject,
+                         struct web_tile *card);
+/* Returns the main result without objectives: the change's overriding reason, else its main harm,
+ * else `metric`.
  */
 struct result_summary summarise_change(const struct change_verdict *change, bool harms_first,
                                        const struct comparison *metric);

@@ -73,8 +73,8 @@ void part_verdict(const struct report_page *report_page, struct doc *doc)
     sweep_print_head(&report_page->study->report, doc);
     notes_print(&report_page->study->own.scenario, NULL, doc);
     const char *wait = describe_long_wait(&report_page->study->sweep.results);
-    if (*wait)
-        doc_print(doc, "<p class=\"verdict warned\"><span>%s</span></p>\n", str_html(wait));
+    if (*wait && sweep_judgement(&report_page->study->report).word == JUDGED_PASS)
+        doc_print(doc, "<p class=\"caution\">%s</p>\n", str_html(wait));
 }
 
 void part_remarks(const struct report_page *report_page, struct doc *doc)

@@ -196,10 +196,6 @@ size_t list_design_faults(const struct cluster_spec *given,
     for (size_t i = 0, standard = list_standard_faults(given, rows); i < standard; i++)
         if (!rows[i].fault->per_zone)
             rows[count++] = rows[i];
-    /* Beside the row of two lost brokers, its usual title would seem to name the same fault. */
-    for (struct cluster_fault *row = rows; row < rows + count; row++)
-        if (strcmp(row->name, "second-failure") == 0)
-            snprintf(row->title, sizeof row->title, "all replicas fail in turn");
     rows[count++] =
         describe_fault_for_cluster(given, given->brokers ? &two_replicas : &two_nodes, 0);
     rows[count++] =

@@ -571,7 +571,7 @@ const struct fault_definition kafka_faults[] = {
     {"zone", "fails", plan_zone_failure, .per_zone = true, .stops = STOPS_ZONE},
     {"rolling-restart", "rolling restart", plan_rolling_restart, .stops = STOPS_VOTER,
      .quiet = true},
-    {"second-failure", "a second broker fails", plan_second_failure, skip_reason_if_single_replica,
+    {"second-failure", "replicas fail in turn", plan_second_failure, skip_reason_if_single_replica,
      .lacks_consumer = true, .exceeds_redundancy = true, .quiet = true},
     {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
      .exceeds_redundancy = true, .quiet = true},
