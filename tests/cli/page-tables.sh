@@ -56,6 +56,8 @@ if beyond_sample; then
         --set network.rtt=200ms --matrix cluster.raft.preset=etcd-3.5,etcd-3.6 --runs 8
     check_page rows named
     holds "  whose chart of the check has the limit too" has named/leader-crash-compared-check-1.svg "1700ms"
+    expect "so does a comparison on Kafka" 0 write brokers compare scenarios/kraft-zone-lost.json --set disk.fsync=9ms --runs 10
+    holds "  whose tables agree with its CSV" agrees changes brokers
     "$program" new --preset kraft-4.3 --zones 3 --fault zone >"$folder/zone.json"
     expect "a report on Kafka passes" 0 write kafka report "$folder/zone.json" --runs 3
     holds "  but says that its clients waited far longer than the failover" has kafka/index.html "much longer than any failover"

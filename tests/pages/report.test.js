@@ -144,8 +144,8 @@ const settings = {
     '--runs', '100', '--budget', '100ms']};
 
 /* Failover and convergence share a card here. Clients add one for waits, and a harm adds a card and a timeline. Twenty runs
- * are too few for a chart of the tail. A verdict that quotes p99 adds a card for it. */
-const cardsAndCharts = {compare: [3, 2], 'compare of Kafka': [3, 1], 'compare of a harm': [4, 3], tune: [3, 2]};
+ * are too few for a chart of the tail. A verdict that quotes another figure adds a card for it. */
+const cardsAndCharts = {compare: [3, 2], 'compare of Kafka': [4, 1], 'compare of a harm': [4, 3], tune: [3, 2]};
 
 /* Runs the command `settings[name]`, and returns the path of the HTML page that it wrote. */
 function writeComparisonPage(name) {

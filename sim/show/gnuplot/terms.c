@@ -26,9 +26,10 @@ static const struct term {
     {TERMS_RESULTS, FOR_ALL, "harm",
      "A bad outcome that every run is checked for, such as lost data or an outage that is longer "
      "than an ordinary failover."},
-    {TERMS_RESULTS, FOR_ALL, "ordinary failover",
-     "One that takes at most three times the longest election timeout. A partition's limit "
-     "also includes the broker's session timeout."},
+    {TERMS_RESULTS, FOR_RAFT, "ordinary failover",
+     "One that takes at most three times the longest election timeout."},
+    {TERMS_RESULTS, FOR_TOPICS, "ordinary failover",
+     "One within the time that the timeouts of the controllers and the brokers allow."},
     {TERMS_PHASES, FOR_ALL, "detect, prevote, vote, commit",
      "The phases of a Raft failover: noticing that the leader is gone, asking whether an election "
      "could succeed, the election, and the new leader's first commit."},

@@ -81,6 +81,16 @@ static struct web_number wait_on_card(const struct results *results)
     return (struct web_number){result_time_text(results->waits.p50), results_wait_caption(results)};
 }
 
+/* A verdict on the failover must not hide that clients were out of service for much longer. */
+static bool waits_far_beyond_failover(const struct results *results)
+{
+    enum { MUCH_LONGER = 2, NOTICEABLE_MS = 5000 };
+    const struct result_time wait = results->waits.longest;
+    const struct result_time failover = results_longest_failover(results);
+    return wait.known && failover.known && !failover.at_least && wait.ms >= NOTICEABLE_MS &&
+           wait.ms > MUCH_LONGER * failover.ms;
+}
+
 /* A check in `expect` fails run by run, and one in sweep.expect has a value for all runs. */
 static struct web_tile check_card(const struct sweep *sweep, const struct expectation *check)
 {
@@ -184,6 +194,10 @@ void add_result_cards(const struct subject *subject, const struct web_tile *quot
     }
     if (a->waits.count || b->waits.count)
         wait.title = results_wait_name(a->producers ? b : a);
+    wait.is_caution = count == 1 && waits_far_beyond_failover(a);
+    if (wait.is_caution)
+        wait.numbers[0].label =
+            str("%s; at worst much longer than any failover", wait.numbers[0].label);
     if (have_same_figures(&cards[RESULT_CONVERGENCE], &cards[RESULT_FAILOVER], count)) {
         cards[RESULT_CONVERGENCE].title = NULL;
         cards[RESULT_FAILOVER].title = "Failover and convergence";

@@ -56,25 +56,10 @@ void report_print_verdict(const struct study *study, struct doc *doc)
     doc_print(doc, "\n");
 }
 
-/* A verdict on the failover must not hide that clients were out of service for much longer. */
-static const char *describe_long_wait(const struct results *results)
-{
-    enum { MUCH_LONGER = 2, NOTICEABLE_MS = 5000 };
-    const struct result_time wait = results->waits.longest;
-    const struct result_time failover = results_longest_failover(results);
-    bool is_long = wait.known && failover.known && !failover.at_least && wait.ms >= NOTICEABLE_MS &&
-                   wait.ms > MUCH_LONGER * failover.ms;
-    return IF(is_long, "Clients waited up to %s, much longer than any failover took.",
-              result_time_text(wait));
-}
-
 void part_verdict(const struct report_page *report_page, struct doc *doc)
 {
     sweep_print_head(&report_page->study->report, doc);
     notes_print(&report_page->study->own.scenario, NULL, doc);
-    const char *wait = describe_long_wait(&report_page->study->sweep.results);
-    if (*wait && sweep_judgement(&report_page->study->report).word == JUDGED_PASS)
-        doc_print(doc, "<p class=\"caution\">%s</p>\n", str_html(wait));
 }
 
 void part_remarks(const struct report_page *report_page, struct doc *doc)

@@ -1,6 +1,6 @@
 """Checks that the tables of a written page agree with its CSV and with the runs that it links to.
 
-Usage: page_tables.py report|compare|tune|rows|links FOLDER
+Usage: page_tables.py report|compare|changes|tune|rows|links FOLDER
 
 `rows` is for a study or a test of scenarios. `links` follows every link of a copy of the folder.
 rows_and_runs.py and design_page.py check the pages of standard faults and of designs.
@@ -96,7 +96,7 @@ def check_report():
     assert is_rounded(failover_of(run_at(listed[0][0])), lines["failover_ms"]["max"])
 
 
-def check_compare():
+def check_changes():
     lines = {(line["metric"], line["statistic"]): line for line in csv_rows()}
     changes = [(name[1], rows) for caption, rows in tables() if (name := re.match(r"Change in (\S+),", caption))]
     assert changes
@@ -105,7 +105,12 @@ def check_compare():
             line = lines[metric, row[""].text]
             for title, column in ("A", "a"), ("B", "b"), ("B - A", "difference"):
                 assert is_rounded(row[title].text or "-", line[column]), (row, line)
-            assert row["significant"].text.replace("too few runs", "") == line["significant"], (row, line)
+            assert row["significant"].text.replace("too few runs ended", "").replace("too few runs", "") == line["significant"], (row, line)
+
+
+def check_compare():
+    """The verdict must be about failover."""
+    check_changes()
     quoted = re.findall(r"from ([\d.]+ m?s) to ([\d.]+ m?s)", plain(re.findall('<p class="verdict.*?</p>', page)[0]))[0]
     card = re.findall('<section class="tile.*?</section>', page)[0]
     assert re.findall("<dd>[AB]: (.*?)</dd>", card) == list(quoted), (quoted, card)
@@ -161,4 +166,5 @@ def check_links():
         assert {copy / link for link in links} >= set(copy.glob("runs/*.html")), "a run's page has no link"
 
 
-{"report": check_report, "compare": check_compare, "tune": check_tune, "rows": check_rows, "links": check_links}[sys.argv[1]]()
+{"report": check_report, "compare": check_compare, "changes": check_changes,
+ "tune": check_tune, "rows": check_rows, "links": check_links}[sys.argv[1]]()
