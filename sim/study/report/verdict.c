@@ -66,7 +66,7 @@ void part_remarks(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
     struct judgement judgement = sweep_judgement(&study->report);
-    add_remarks(study, doc);
+    DOC_SAY(doc, sweep_describe_liveness_checks(&study->sweep));
     print_default_limit_if_green(&study->own.scenario, &study->sweep.results,
                                  judgement_word_light(judgement.word), doc);
 }
