@@ -54,8 +54,7 @@ static void add_lost_leader(struct timeline *timeline, uint32_t index)
     const struct explain *explain = timeline->explain;
     const struct episode *outage = &explain->page.episodes[index];
     const struct lost_leader *former = &explain->watch->lost_leaders[index];
-    bool was_heard = former->heard_ns > outage->begin_ns + explain->cluster->shortest_timeout_ns &&
-                     (outage->outcome != OUTCOME_ELECTED || former->heard_ns < outage->elected_ns);
+    bool was_heard = former->heard_ns > outage->begin_ns + explain->cluster->shortest_timeout_ns;
     const char *heard =
         str("%s until %s", leader_heartbeat_noun(explain), str_at(former->heard_ns));
     const char *lost = name_of(explain, outage->lost);
@@ -352,6 +351,20 @@ static void add_disconnects(struct timeline *timeline)
                          disconnect_text(timeline->explain, &waits->disconnects[i]));
 }
 
+/* Only -v lists this. The timeline of an outage has the delays that mattered to it instead. */
+static void add_longest_delay(struct timeline *timeline)
+{
+    const struct waits *waits = &timeline->explain->watch->waits;
+    const struct message_wait *longest = NULL;
+    for (size_t i = 0; i < waits->list_count; i++)
+        for (size_t k = 0; k < waits->lists[i].count; k++)
+            if (timeline_covers(timeline, wait_sent_ns(&waits->lists[i].items[k])))
+                longest = longer_wait(longest, &waits->lists[i].items[k]);
+    if (longest && longest->stall.value > 0)
+        timeline_add(timeline, wait_sent_ns(longest),
+                     delayed_message_text(timeline->explain, longest));
+}
+
 void timeline_add_raft_events(struct timeline *timeline)
 {
     add_steady_leader(timeline);
@@ -366,6 +379,9 @@ void timeline_add_raft_events(struct timeline *timeline)
             add_outage_end(timeline, i);
     add_lock_failures(timeline);
     add_snapshots(timeline);
-    if (!is_brief(timeline->explain))
-        add_disconnects(timeline);
+    if (is_brief(timeline->explain))
+        return;
+    add_disconnects(timeline);
+    if (timeline->part.kind != PART_LEADER)
+        add_longest_delay(timeline);
 }

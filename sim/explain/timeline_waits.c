@@ -304,7 +304,8 @@ void timeline_add_ends_of_waits(struct timeline *timeline)
                     .of_client = true,
                     .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns)});
     }
-    if (timeline_covers(timeline, explain->run->simulated_ns))
+    if (timeline_covers(timeline, explain->run->simulated_ns) &&
+        !explain->cluster->stream->judge.broken)
         timeline_add(timeline, explain->run->simulated_ns, "The run ended");
 }
 

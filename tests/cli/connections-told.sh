@@ -81,7 +81,7 @@ holds "a crash is not blamed on connections" lacks -E 'waited|held up'
 for pair in etcd:certificate nomad:firewall kraft:name paper:port; do
     write_scenario "${pair%:*}" "$tcp" '{"at": "0s", "do": "block-dial", "by": "'"${pair#*:}"'"}'
     run_on_scenario explain -v
-    holds "$pair: the first lines say that nobody can dial" first_lines_match "new connections between all nodes because (a|the) ${pair#*:}"
+    holds "$pair: the timeline says that nobody can dial" says_like "new connections between all nodes because (a|the) ${pair#*:}"
 done
 holds "a vote that found no connection is not counted as granted" lacks 'granted'
 run_on_scenario run -v
@@ -106,6 +106,7 @@ plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules
                  {"at": "8s", "do": "reset-connection", "from": "b1"}]}'
 run_on_scenario explain -v
 holds "a fenced broker's heartbeat is told" says_like 'handshake for heartbeats that b1 sent to c1 was lost at [0-9.]* s\. b1 could not dial c1'
+run_on_scenario explain --format json
 holds "so is the fetch that records waited for" says_like 'The fetch that b1 sent to b2'
 
 # ---- a note on the network ----

@@ -59,7 +59,7 @@ plan rotating '{"seed": 745, "duration": "138s", "cluster": {"nodes": 3, "zones"
   {"at": "30s", "do": "loss", "for": "5s", "from": "follower", "both": true, "probability": 0.3},
   {"at": "38s", "do": "crash", "node": "n2", "for": "35s", "power": true}]}'
 explain rotating --objective 'client.failed_share<=1%'
-tells "a period of failures ends with its last failed request" "the last at 95.770 s"
+tells "a period of failures ends with its last failed request" "95.770 s 8 requests of client 1 to n2 failed."
 
 plan paused '{"duration": "90s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.6"}},
  "clients": [{"propose": {"every": "200ms", "ask": "any", "from": "12s"}, "timeout": "5s"}],

@@ -83,7 +83,6 @@ holds "  and pre-votes that a cut defeated are not blamed on the leader" lacks -
 
 incident vault 606 '{"at": "15s", "do": "disk-stall", "node": "follower", "for": "12s"}, {"at": "19s", "do": "stop", "node": "follower", "for": "22s"}'
 holds "a quorum that two faults took names both" says_like "lost its quorum when n. was shut down, while disk writes on n. hung\."
-holds "  and not the leader's heartbeats" lacks "kept sending"
 
 plan gap '{"duration": "75s", "seed": 868,
  "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}},

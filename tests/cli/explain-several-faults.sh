@@ -53,7 +53,7 @@ holds "a loss that violates a safety rule has its partition's timeline" \
     eval 'says_like "TIMELINE OF t/0.* The ISR shrank to b1\..* Only b1 was eligible to lead" && lacks "disk write"'
 
 explain 2 '' '{"at": "5s", "do": "stop", "node": "b3", "for": "30s"}, {"at": "10s", "do": "pause", "node": "b2", "for": "55s"},
- {"at": "25s", "do": "crash", "node": "b1", "for": "15s", "power": true}'
+ {"at": "25s", "do": "crash", "node": "b1", "for": "15s", "power": true}' -v
 tells "a partition without a leader names the replicas that it waits for" "Only b1 and b2 were eligible to lead." \
     "b1 left the eligible leader replicas (ELR) after an unclean shutdown."
 holds "  and a leader fails to answer only until it loses power" says_like "18\.[0-9]+ s For 6\.[0-9]+ s, b1 did not answer"

@@ -16,7 +16,7 @@ check_cause_and_fix "an etcd member that returns costs the cluster its leader" b
     " # Turn pre-vote on (etcd-3.4: pre-vote = true)"
 check_cause_and_fix "NATS servers come back under new names" servers-renamed "A quorum needs 4 of the voters" \
     "Start at least one of n1, n2 and n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
-check_cause_and_fix "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are learners and cannot vote." \
+check_cause_and_fix "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are stand-bys and cannot vote." \
     " # Promote the non-voting servers to voters"
 check_cause_and_fix "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter, when an operator removed it" \
     " # Remove the dead voter instead of a running one." "timeline[2].node=n3"
@@ -51,5 +51,5 @@ check_cause_and_fix "an Ozone server rejoins" reported/slow-link-rejoins "was de
     " # Turn pre-vote on"
 check_cause_and_fix "timeouts are not random" reported/timeouts-not-random "The vote of term 2 was split between n2 and n3." \
     " # Randomize election timeouts over a wider range"
-check_cause_and_fix "a remote TiKV waits 1,000 ticks" reported/remote-waits-1000-ticks "because the candidate's log was behind." \
+check_cause_and_fix "a remote TiKV waits 1,000 ticks" reported/remote-waits-1000-ticks "n3 had a newer log" \
     " # Give every server the same timers"

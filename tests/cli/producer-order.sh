@@ -38,7 +38,7 @@ holds "one record fails after it has waited 60 s for the buffer" \
 refused "a buffer must hold a batch" "at least one batch" \
     run "$folder/kill.json" --set 'clients[0].produce.buffer=1kB'
 
-"$program" explain "$folder/kill.json" -v --set min.insync.replicas=2 >"$folder/out"
+"$program" explain "$folder/kill.json" --format json --set min.insync.replicas=2 >"$folder/out"
 holds "explain names the partition that held up a connection" \
     says_like "waited behind t/[0-5] on the producer's connection"
 "$program" explain "$folder/kill.json" -v "${pause[@]}" "${small[@]}" >"$folder/out"
