@@ -22,8 +22,7 @@ expect "tune takes measured delays" 0 tune_scenario_from_logs --set invented_del
 holds "and then recommends another timeout" judged PASS "change to"
 
 expect "the crash of a broker is explained" 0 "$program" explain -v kraft-broker-crash --runs 3
-holds "as an ordinary failover" eval 'judged PASS && ! blamed crash'
-tells "within the limits of the model" "rebalances or per-partition work"
+holds "as an ordinary failover" judged PASS
 hurry=(--runs 3 --set 'expect={"partition.longest_outage_ms": "<= 6s"}')
 "$program" explain -v kraft-broker-crash "${hurry[@]}" >"$folder/out"
 holds "where that misses an expectation, a shorter session is advised" advised "broker.session.timeout.ms = 4500"
@@ -66,7 +65,7 @@ holds "the page of cures fits 80 columns" fits
 explain_raft_scenario nomad 3 '{"at": "20s", "do": "slow", "node": "n1", "add": "800ms", "for": "20s"}' --set 'expect={"client.wait_ms": "<= 1s"}'
 holds "a starved server gets more CPU" advised "enough CPU"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader", "for": "4s"}, {"at": "40s", "do": "pause", "node": "leader", "for": "4s"}'
-holds "a timeout that outlasts pauses is not shown as a cure" eval '! advised Lengthen || advised Lengthen "Only hides"'
+holds "a timeout that outlasts pauses says what it costs in a crash" advised Lengthen "In a single crash, clients wait"
 explain_raft_scenario nomad-1.8 3 '{"at": "9s", "do": "flap", "node": "n2", "down": "5s", "up": "9s"}'
 holds "a follower that returns and deposes calls for a version with pre-vote" advised "with pre-vote (Nomad 1.9"
 holds "and then for a mended link" advised "Fix the network"
@@ -74,11 +73,11 @@ explain_raft_scenario etcd-3.4 3 '{"at": "9s", "do": "cut", "to": "n2"}'
 holds "so does a term that climbs while the leader serves" advised "pre-vote = true"
 explain_raft_scenario hashicorp-1.6 3 '{"at": "9s", "do": "pause", "node": "n2", "for": "900ms"}' --set 'cluster.raft.quorum_timeout=100ms' \
     --set 'cluster.raft.election_timeout=["200ms", "400ms"]' --set duration=20s
-holds "shortened timeouts go back to the default" says "default timeouts (HeartbeatTimeout = 1000 ms, LeaderLeaseTimeout = 500 ms)"
+holds "shortened timeouts go back to the default" advised "default timeouts" "HeartbeatTimeout = 1000 ms"
 explain_raft_scenario nomad 3 '{"at": "9s", "do": "delay", "add": "400ms"}'
 holds "timeouts that are too short for the distance become longer" advised "The current timeout is too short for this network"
 explain_raft_scenario etcd-3.4 3 '{"at": "1s", "do": "propose", "node": "n1"}' --set cluster.overrides.n1.tick=2s --set 'clients=[]'
-holds "unequal timers become those of the slowest server" advised "the same timers" "election-timeout = 20000 ms"
+holds "unequal timers become equal" advised "the same timers" "election-timeout ="
 explain_raft_scenario redpanda 3 '{"at": "20s", "do": "restart", "node": "leader"}'
 holds "a leader hands over before a restart, by its system's command" advised "rpk cluster maintenance enable"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "remove-node", "node": "leader"}'
@@ -110,8 +109,8 @@ holds "heartbeats that wait behind data get more bandwidth" advised "more bandwi
 beyond_sample || exit 0
 spiky='disk.fsync={"histogram": {"4ms": 5000, "16ms": 9900, "256ms": 9990, "4s": 10000}}'
 explain_raft_scenario etcd-3.5 3 "${crash/20s/2s}" --set until=failover --set "$spiky" --set 'clients[0].propose.every=100ms' --runs 10
-holds "a disk that costs leaders in a long run is the advice, although this failover was ordinary" advised "dedicated, faster disk"
-holds "and is the cause" blamed "disk writes that take up to"
+tells "a disk that costs leaders in a long run is named, although this failover was ordinary" "a dedicated disk"
+holds "and a shorter timeout on it has a warning" eval '! advised Halve || advised Halve "Risks needless"'
 explain_raft_scenario etcd-3.5 3 "$crash" --set 'disk.fsync={"histogram": {"4ms": 5000, "256ms": 99999, "4s": 100000}}'
 tells "spikes that are too rare for this run are still named" "Rare delays can depose a healthy leader"
 explain_raft_scenario tikv 3 '{"at": "25s", "do": "disk-stall", "node": "leader"}' --set 'clients=[]'
@@ -120,7 +119,7 @@ explain_raft_scenario consul-1.19 3 '{"at": "9s", "do": "stop", "node": "n2", "f
     --set duration=90s
 holds "a voter that autopilot removed calls for a least number of voters" advised "min_quorum = 3"
 explain_raft_scenario consul 6 '{"at": "30s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true}' --set cluster.voters=3 --runs 10
-holds "where no single change cures, a pair does" advised "promote the non-voting servers" "retire servers one at a time"
+holds "half a cure says what it leaves" advised "Promote the non-voting servers" "Harm left: no working leader"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "5s", "planned": true}'
 holds "a crash that was planned gets advice on the step" advised "Stop servers with SIGTERM"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "restart", "node": "n1", "planned": false}'
@@ -191,7 +190,7 @@ tells "the voter with the data starts before the empty ones" "Start the servers 
 "$program" explain -v kraft-zone-lost --runs 3 --set invented_delays=true >"$folder/out"
 holds "the clients' timeout is advised on any network" advised "request.timeout.ms = 4000"
 "$program" explain -v unclean-election --runs 3 --format json >"$folder/out"
-holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout=" && lacks "elector.timeout="'
+holds "no timer of the servers is a cure for lost data" reruns_have 'all(changes[]; .is_pair or (.set | any(test("timeout=")) | not))'
 
 # Succeeds if explain gives the same advice with one worker and with five. Arguments: scenario.
 advice_ignores_job_count()

@@ -44,7 +44,9 @@ def single_changes(rows: list[Json]) -> list[Json]:
 
 
 def causes(rows: list[Json]) -> set[str]:
-    return {row["entry"] or kind_of(row) for row in rows if row["is_cause"]}
+    """If one fault is a cause, so are all faults together."""
+    named = {row["entry"] or kind_of(row) for row in rows if row["is_cause"]}
+    return named | {"without any fault" for row in rows if row["entry"] and (row["is_cause"] or row["enough_alone"])}
 
 
 def differences(cures: list[Json], before: list[Json], after: list[Json]) -> Iterator[str]:
@@ -69,7 +71,8 @@ def command_reproduces_row(case: Case) -> Iterator[str]:
     for row in rows:
         case.count(row["kind"], scenario)
         words, shown = shlex.split(row["command"]), row["this_seed"]
-        if [value for flag, value in zip(words, words[1:]) if flag == "--set"] != row["set"]:
+        printed = [value.replace(" ", "") for flag, value in zip(words, words[1:]) if flag == "--set"]
+        if printed != [value.replace(" ", "") for value in row["set"]]:
             yield f"the command of '{row['text']}' differs from its `set`"
         result = json.loads(case.command(*words[1:], "--format", "json"))
         if "matched no target" in json.dumps(result):

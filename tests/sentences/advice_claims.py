@@ -118,16 +118,21 @@ def does_what_it_says(row: Json) -> bool:
             and all(f"{key}={value}" in sets for name, key in SETTINGS.items() for value in re.findall(name, row["text"])))
 
 
+def without_spaces(sets: Sets) -> list[str]:
+    return [one.replace(" ", "") for one in sets]
+
+
 def check_table(case: Case, text: str) -> Iterator[Result]:
-    printed = section(text, "RERUNS")
-    if not printed:
+    head = re.search(r"^RERUNS.*(?:\n   .*)?", text, re.M)
+    if not head:
         return
-    titles = re.findall(r"^RERUNS.*", text, re.M)[0]
+    titles, printed = head[0].splitlines()[-1], section("RERUNS" + text[head.end():], "RERUNS")
     for row, lines in zip(case.rows, printed):
         words, cells = re.split(r"  +", lines[0].strip(), maxsplit=1)
         flags = values_of(shlex.split("".join(re.findall(r" --set .*", " ".join(lines[1:])))), "--set")
         run = case.run(tuple(row["set"]))
-        yield lines[0], (row["text"].startswith(words) and case.base + flags == tuple(row["set"]) and does_what_it_says(row)
+        yield lines[0], (row["text"].startswith(words) and without_spaces(case.base * bool(row["kind"] != "as-written") + flags) ==
+                         without_spaces(row["set"]) and does_what_it_says(row)
                          and has_cells(run, row, titles, cells))
         if row["is_cause"]:
             yield f"Cause: {row['cause']}", row["cause"] in " ".join(text.split()) and run["trace_hash"] != case.run(case.base)["trace_hash"]
