@@ -29,6 +29,7 @@ struct note {
     enum note_kind kind;
     const char *text;
     const char *detail; /* a further sentence for -v and JSON, or NULL */
+    bool is_minor;      /* the whole note is only for them */
 };
 
 enum row_kind { ROW_AS_WRITTEN, ROW_WITHOUT, ROW_CHANGE };

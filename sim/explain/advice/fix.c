@@ -43,12 +43,6 @@ const char *fix_reason(const struct fix *fix)
     return colon && !fix->second ? str_capital(colon + 2) : "";
 }
 
-const char *fix_price(const struct fix *fix)
-{
-    return JOIN("; ", fix->kind->price,
-                fix->second && fix->second != fix->kind ? fix->second->price : NULL);
-}
-
 struct fix pair_of_fixes(const struct fix *first, const struct fix *second)
 {
     /* Describe a change to the cluster before an operation that moves its leader. But an "If"

@@ -126,8 +126,6 @@ struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
  * full stop. The whole text of a pair of fixes counts as the instruction. */
 const char *fix_instruction(const struct fix *fix);
 const char *fix_reason(const struct fix *fix);
-/* Returns the drawbacks of a fix or of both fixes of a pair, or "". */
-const char *fix_price(const struct fix *fix);
 /* Returns a fix that combines two others. `second` must have been listed for the scenario with
  * `first` applied. */
 struct fix pair_of_fixes(const struct fix *first, const struct fix *second);

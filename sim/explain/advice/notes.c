@@ -151,19 +151,18 @@ static bool worsens(const struct advice *advice, const struct row *row, enum fig
 
 static void note_figures(const struct advice *advice, struct row *row)
 {
-    const struct goal *goal = &advice->trials.goal;
     struct strs worse = {0};
-    if (worsens(advice, row, FIGURE_MEASURE))
-        strs_add(&worse, goal_measure_name(goal));
     if (worsens(advice, row, FIGURE_WAIT))
-        strs_add_once(&worse, "longest wait");
+        strs_add(&worse, "longest wait");
     if (worsens(advice, row, FIGURE_FAILED))
-        strs_add_once(&worse, "failed requests");
-    if (worsens(advice, row, FIGURE_FAILOVER))
+        strs_add(&worse, "failed requests");
+    /* A deliberate failover changes the mean, but makes no other failover slower. */
+    if (!(row->fix.traits & MOVES_LEADER) && worsens(advice, row, FIGURE_FAILOVER))
         strs_add(&worse, "mean failover");
     if (worse.count)
         add_note(row, NOTE_WORSE, str("Worse: %s.", strs_and(worse)));
-    if (worsens(advice, row, FIGURE_LOST) || worsens(advice, row, FIGURE_DESTROYED))
+    if (!has_note(row, NOTE_RISK) &&
+        (worsens(advice, row, FIGURE_LOST) || worsens(advice, row, FIGURE_DESTROYED)))
         add_note(row, NOTE_RISK, "Loses more data.");
     else if (cuts(advice, row, FIGURE_DESTROYED) && !cuts(advice, row, FIGURE_LOST))
         add_note(row, NOTE_REMAINS, "The data is intact, but only on nodes that stay down.");
@@ -188,14 +187,22 @@ static void note_hidden_failures(const struct advice *advice, struct row *row)
         add_note(row, NOTE_HIDES, "Only hides the delay: clients give up sooner.");
 }
 
+static void note_price(struct row *row, const struct fix_kind *kind)
+{
+    if (kind->traits & RISKS_DATA)
+        add_note(row, NOTE_RISK, str("Risk: %s.", kind->price));
+    else if (kind->price)
+        add_note(row, NOTE_COST, str("Cost: %s.", kind->price))->is_minor =
+            !(kind->traits & LOSES_SERVER);
+}
+
 static void note_side_effects(const struct advice *advice, struct row *row)
 {
     const struct fix *fix = &row->fix;
     const struct score *before = advice->before->scores, *after = fix->variant.scores;
-    if (fix->effort == EFFORT_RISKY || fix->traits & RISKS_DATA)
-        add_note(row, NOTE_RISK, str("Risk: %s.", fix_price(fix)));
-    else if (*fix_price(fix))
-        add_note(row, NOTE_COST, str("Cost: %s.", fix_price(fix)));
+    note_price(row, fix->kind);
+    if (fix->second)
+        note_price(row, fix->second);
     if ((fix->shortens || fix->traits & NEEDS_DELAYS) && delays_are_placeholders(&advice->scenario))
         add_note(row, NOTE_RISK, "Risks needless elections, as the delays are not measured.")
             ->detail = placeholders_text(&advice->scenario);
@@ -204,7 +211,7 @@ static void note_side_effects(const struct advice *advice, struct row *row)
     /* A timer can seem to help only because it makes a slow broker lose its place in the ISR. */
     if (fix->traits & TIMERS && after->isr_drops > before->isr_drops)
         add_note(row, NOTE_WORSE, "Brokers leave the ISR more often.");
-    if (after->seen.skipped > before->seen.skipped && after->seen.fired < before->seen.fired)
+    if (dodges_fault(before, after))
         add_note(row, NOTE_FAULTS, "A fault then finds no target.");
     else if (fix->traits & TIMERS && !after->seen.on_leader && before->seen.on_leader)
         add_note(row, NOTE_FAULTS, "On this seed, the faults then miss the leader.");
@@ -213,8 +220,8 @@ static void note_side_effects(const struct advice *advice, struct row *row)
 void note_results(const struct advice *advice, const struct run *run, struct row *row)
 {
     note_hidden_failures(advice, row);
-    note_figures(advice, row);
     note_harms(advice, row);
+    note_figures(advice, row);
     note_limits(advice, run, row);
     note_side_effects(advice, row);
     if (!clearly_helps(&advice->trials, advice->before, &row->fix.variant))

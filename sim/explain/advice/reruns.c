@@ -35,6 +35,13 @@ static const char *command_text(const struct explain *explain, struct strs sets)
 
 /* ---- sentences ---- */
 
+/* Lists the names, with semicolons if a comma or an "and" in one of them would confuse. */
+static const char *list_text(struct strs names)
+{
+    const char *all = strs_join(names, " ");
+    return strchr(all, ',') || strstr(all, " and ") ? strs_join(names, "; ") : strs_and(names);
+}
+
 /* Returns the line of causes, or "". */
 static const char *causes_text(const struct advice *advice)
 {
@@ -54,7 +61,7 @@ static const char *causes_text(const struct advice *advice)
         return "";
     const char *label = advice->trials.is_rare ? "Likely cause" : "Cause";
     const char *named =
-        IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"), strs_and(causes));
+        IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"), list_text(causes));
     if (enough.count)
         return SENTENCES(named, str("%s %s %senough alone%s.", str_capital(strs_and(enough)),
                                     enough.count > 1 ? "are" : "is", IF(enough.count > 1, "each "),
@@ -69,7 +76,7 @@ static const char *causes_text(const struct advice *advice)
 static const char *cells_text(const struct advice *advice)
 {
     uint32_t with = count_other_problems(advice->before);
-    return with ? str("this seed/median of %s", str_counted(with, "other")) : "this seed";
+    return with ? str("this seed/median of %u", with) : "this seed";
 }
 
 /* Says how the other seeds were chosen, and whether the rows rest on few runs. */
@@ -97,8 +104,7 @@ static const char *notes_text(const struct explain *explain, const struct row *r
         strs_add(&sentences, str("%s.", fix_reason(&row->fix)));
     for (enum note_kind kind = 0; kind < NOTE_KIND_COUNT; kind++)
         for (const struct note *note = row->notes; note < row->notes + row->note_count; note++)
-            if (note->kind == kind &&
-                (!brief || kind != NOTE_COST || row->fix.traits & LOSES_SERVER))
+            if (note->kind == kind && !(brief && note->is_minor))
                 strs_add(&sentences, SENTENCES(note->text, brief ? NULL : note->detail));
     return strs_join(sentences, " ");
 }

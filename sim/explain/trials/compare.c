@@ -24,8 +24,8 @@ static bool are_comparable(const struct goal *goal, const struct score *a, const
     if (!a->decided || !b->decided)
         return false;
     /* With a longer timeout, a fault may come when there is no leader for it to hit. */
-    if (b->election_timeout_ns > a->election_timeout_ns &&
-        (b->early_faults > a->early_faults || b->seen.skipped > a->seen.skipped))
+    if (b->server_timeouts_ns > a->server_timeouts_ns &&
+        (b->early_faults > a->early_faults || dodges_fault(a, b)))
         return false;
     if (broke_safety_rule(a) || broke_safety_rule(b))
         return is_of_goal && goal->harm == HARM_safety;
