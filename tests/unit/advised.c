@@ -46,15 +46,19 @@ const char *advised_changes(const struct fix *fix)
     return changes;
 }
 
-const char *advised_text(struct lines lines)
+const char *advised_table(const struct advice *advice)
 {
-    struct strs all = {0};
-    for (uint32_t i = 0; i < lines.count; i++) {
-        const struct labelled_line *line = &lines.items[i];
-        strs_add(&all, line->command ? "[command]"
-                                     : SENTENCES(str("[%s]", line->label), line->text, line->hint));
+    struct strs rows = {0};
+    for (size_t i = 1; i < advice->rows.count; i++) {
+        const struct row *row = advice->rows.items[i];
+        struct strs words = STRS(IF(row->is_cause, "cause:"), IF(row->is_enough_alone, "enough:"),
+                                 row->text, advised_changes(&row->fix));
+        for (size_t k = 0; k < row->note_count; k++)
+            strs_add(&words, row->notes[k].text);
+        strs_add(&rows, str("[%s]", strs_join(words, " ")));
     }
-    return strs_join(all, " ");
+    return SENTENCES(strs_join(advice->staging.sets, " "),
+                     IF(advice->needs_no_fault, "needs no fault"), strs_join(rows, " "));
 }
 
 void assert_says(const char *claim, const char *text, const char *parts)

@@ -44,8 +44,8 @@ struct advised *advised_run(const char *keys);
 void advised_free(struct advised *advised);
 /* Returns the fix's overrides, with ' for ". */
 const char *advised_changes(const struct fix *fix);
-/* Returns the lines as "[label] text", and each command as "[command]". */
-const char *advised_text(struct lines lines);
+/* Returns each row after the first as "[cause: text changes notes]". */
+const char *advised_table(const struct advice *advice);
 /* Fails unless `text` contains every part of `parts`, in order. " ... " separates the parts. A part
  * that begins with "!" must be absent from the whole text. */
 void assert_says(const char *claim, const char *text, const char *parts);

@@ -23,39 +23,27 @@ TEST(a_long_run_gets_its_cause_and_the_fixes_that_concern_its_subject)
 {
     struct advised *it = advised_run(REBUILD);
     struct advice advice;
-    bool adds_replica = false;
     advice_find(&it->explain, &advice);
     ck_assert_msg(advice.untried, "the budget must be too small for all fixes");
-    ck_assert(!advice.partly_known);
-    assert_says("the cause", strs_join(advice.necessary, "; "), "n1 ... n2");
-    for (const struct fix *fix = advice.fixes.items; fix < advice.fixes.items + advice.fixes.count;
-         fix++) {
-        assert_says("no run is spent on the controllers", advised_changes(fix), "!cluster.raft");
-        adds_replica |=
-            fix->helps && strcmp(advised_changes(fix), "topics[0].replication_factor=3") == 0;
-    }
-    ck_assert(adds_replica);
+    assert_says("the table", advised_table(&advice),
+                "[cause: Without ... [cause: Without ... topics[0].replication_factor=3");
+    assert_says("no run is spent on the controllers", strs_join(advice.unhelpful, " "),
+                "!election timeout");
     advice_close(&advice);
     advised_free(it);
 }
 END_TEST
 
 /* The routines start after the reader, and so exceed their limit on events. */
-TEST(a_fix_whose_cost_is_unknown_is_not_advised)
+TEST(a_change_whose_cost_is_unknown_says_so)
 {
     struct advised *it = advised_run(
         "'duration': '100000s', 'until': {'recovered': '5s'}, 'expect': {'terms.begun': '<= 1'}, "
         "'clients': [{'read': {'every': '1s', 'from': '99000s'}}], " PRESET("etcd-3.4", "")
             TIMELINE(FOR("8s", "isolate", "follower", "8s")));
     struct advice advice;
-    struct listed_fixes listed = {0};
-    bool any_helps = false;
     advice_find(&it->explain, &advice);
-    assert_says("the advice", advised_text(advice_lines(&it->explain, &advice, &listed)),
-                "[trade-off] Turn pre-vote on ... did not finish ... !shorter timeout ... ![1]");
-    for (size_t i = 0; i < advice.fixes.count; i++)
-        any_helps |= advice.fixes.items[i].helps;
-    ck_assert_msg(any_helps, "removing the fault needs no routine, and still helps");
+    assert_says("the table", advised_table(&advice), "Turn pre-vote on ... did not finish");
     advice_close(&advice);
     advised_free(it);
 }
@@ -71,35 +59,22 @@ TEST(more_seeds_allow_more_reruns_of_any_length)
 }
 END_TEST
 
-static const struct {
-    const char *claim, *scenario;
-    bool is_adopted;
-} baselines[] = {
-    {"a failover", ETCD THEN(AT("1s", "crash", "leader")), true},
-    {"a change of members", ETCD THEN(AT("2s", "remove-node", "n3")), true},
-    {"a partition's failover",
-     KAFKA(5, REPLICAS(2, 1)) PRODUCER("") TIMELINE(FOR("5s", "stop", "n1", "5s")), true},
-    {"a fault without a target", ETCD TIMELINE(AT("1ms", "crash", "leader")), false},
-    {"an unfinished operation", ETCD THEN(CRASH("'n2', 'n3'") AND AT("5s", "remove-node", "n3")),
-     false},
+static const char *const baselines[] = {
+    ETCD THEN(AT("1s", "crash", "leader")),
+    KAFKA(5, REPLICAS(2, 1)) PRODUCER("") TIMELINE(FOR("5s", "stop", "n1", "5s")),
+    ETCD THEN(CRASH("'n2', 'n3'") AND AT("5s", "remove-node", "n3")),
 };
 
-TEST_EACH(the_explained_run_replaces_only_a_rerun_that_equals_it, 0, countof(baselines))
+TEST_EACH(the_explained_run_equals_its_rerun, 0, countof(baselines))
 {
-    struct advised *it = advised_run(baselines[_i].scenario);
-    const struct goal goal = goal_of(it->run, GAUGE_LEADERLESS);
-    struct trials trials = {
-        &it->scenario,     goal, it->run->seed, .jobs = 1, .explained = it->run->cluster,
-        .worst_harm = goal};
+    struct advised *it = advised_run(baselines[_i]);
+    struct trials trials = {&it->scenario, goal_of(it->run), it->run->seed, .jobs = 1};
     struct trial_variant adopted = {0}, rerun = {0};
     trials_adopt_run(&trials, &adopted, it->run, &it->watch->observed);
-    ck_assert_msg(adopted.tried == baselines[_i].is_adopted, "%s", baselines[_i].claim);
-    trials_run(&trials, &adopted, 1);
-    ck_assert_uint_eq(trials.spent, baselines[_i].is_adopted ? 0 : adopted.scores->events);
     trials_run(&trials, &rerun, 1);
     const struct score *a = adopted.scores, *b = rerun.scores;
-    ck_assert(a->hash == b->hash && a->harms == b->harms && a->amount == b->amount);
-    ck_assert(a->events == b->events && a->json_size == b->json_size);
+    ck_assert(a->hash == b->hash && a->harms == b->harms && a->events == b->events);
+    ck_assert_mem_eq(a->figures, b->figures, sizeof a->figures);
     ck_assert_mem_eq(&a->seen, &b->seen, sizeof a->seen);
     advised_free(it);
 }
@@ -133,9 +108,9 @@ TEST_EACH(a_check_that_gives_no_result_says_so, 0, countof(checks))
     const struct trials trials = {&it->scenario, .goal.harm = HARM_COUNT, .seed = 1, .jobs = 1,
                                   .event_limit = checks[_i].event_limit};
     struct advice advice = {.scenario = it->scenario, .trials = trials};
-    struct fix setting = {.is_setting = true};
-    fix_set(&setting, "cluster.raft.pre_vote=false");
-    ck_assert(!harms_routines(&advice, &setting));
+    struct row setting = {.kind = ROW_CHANGE};
+    note_routine_costs(&advice, &setting, &it->scenario);
+    ck_assert_uint_eq(setting.note_count, 0);
     ck_assert_msg(advice.trials.check_undecided == checks[_i].is_undecided, "%s", checks[_i].claim);
 
     struct score score = {0};

@@ -7,7 +7,7 @@
 /* A row leaves out the members that it does not need. */
 #pragma GCC diagnostic ignored "-Wmissing-field-initializers"
 
-struct row {
+struct proposal {
     const char *claim, *scenario;
     const char *instruction; /* selects the fixes whose text contains this */
     const char *changes;     /* their overrides, with " | " between fixes, or NONE */
@@ -20,14 +20,14 @@ static const char *facts_of(const struct fix *fix)
     return JOIN("; ", fix->does, IF(*fix->own, "(%s)", fix->own),
                 IF(fix->condition, "cause: %s", fix->condition), IF(fix->is_setting, "a setting"),
                 IF(fix->shortens, "shortens"), IF(fix->lengthens, "lengthens"),
-                IF(fix->only_mitigates, "only mitigates"), IF(fix->effort == EFFORT_RISKY, "risky"),
-                IF(fix->traits & TIMERS, "a timer"), IF(fix->traits & KEEPS_DATA, "keeps data"));
+                IF(fix->effort == EFFORT_RISKY, "risky"), IF(fix->traits & TIMERS, "a timer"),
+                IF(fix->traits & KEEPS_DATA, "keeps data"));
 }
 
-static void check_with_harm(const struct row *row, enum harm_id harm)
+static void check_with_harm(const struct proposal *row, enum harm_id harm)
 {
     struct advised *it = advised_run(row->scenario);
-    struct goal goal = goal_of(it->run, GAUGE_LEADERLESS);
+    struct goal goal = goal_of(it->run);
     goal.harm = harm;
     const struct fixes fixes = list_candidate_fixes(it->run, &goal);
     struct strs changes = {0};
@@ -62,9 +62,9 @@ static void check_with_harm(const struct row *row, enum harm_id harm)
     "'kraft-3.9'}" more "}, 'topics': [{'name': 't', 'partitions': 1, " REPLICAS(                  \
         1, 1) "}]" TIMELINE(AT("0s", "isolate", "n2"))
 
-static const struct row options[] = {
+static const struct proposal options[] = {
     {"pre-vote is off", PRESET("etcd-3.4", ""), "Turn pre-vote on", R "pre_vote=true",
-     "(pre-vote = true) ... cause: the lack of pre-vote ... a setting ... !mitigates"},
+     "(pre-vote = true) ... cause: the lack of pre-vote ... a setting"},
     {"pre-vote is on", PRESET("etcd-3.5", ""), "pre-vote", NONE},
     {"the version lacks pre-vote", PRESET("nomad-1.8", ""), "pre-vote", R "preset=nomad",
      "Upgrade ... or later) ... !a setting"},
@@ -156,13 +156,13 @@ static const struct row options[] = {
     "'], 'heartbeat': '" heartbeat "'}}"
 #define LATENCY(latency) ", 'network': {'latency': " latency "}"
 #define TWICE_AND_FIVE_TIMES TIMEOUT("2s", "4s") " | " TIMEOUT("5s", "10s")
-static const struct row timers[] = {
-    {"half", NODES(3), "Halve", TIMEOUT("500ms", "1s"), "a setting; shortens; only mitigates"},
+static const struct proposal timers[] = {
+    {"half", NODES(3), "Halve", TIMEOUT("500ms", "1s"), "a setting; shortens"},
     {"half leaves two heartbeats", TIMERS_OF("1s", "2s", "250ms"), "Halve", TIMEOUT("500ms", "1s")},
     {"half leaves fewer", TIMERS_OF("1s", "2s", "251ms"), "Halve",
      TIMEOUT("500ms", "1s") " " R "heartbeat=100ms"},
     {"longer", NODES(3), "Lengthen the election", TWICE_AND_FIVE_TIMES,
-     "late heartbeats ... lengthens; only mitigates ... !shortens ... !cause"},
+     "late heartbeats ... lengthens ... !shortens ... !cause"},
     {"longer than a pause", NODES(3) THEN(FOR("5s", "pause", "n1", "7s")), "Lengthen the election",
      TWICE_AND_FIVE_TIMES " | " TIMEOUT("8s", "16s")},
     {"nothing outlasts an endless pause", NODES(3) THEN(AT("5s", "pause", "n1")),
@@ -172,7 +172,7 @@ static const struct row timers[] = {
      TIMEOUT("2s", "4s") " | " TIMEOUT("4s", "8s") " | " TIMEOUT("5s", "10s")},
     {"two round trips fit", NODES(3) LATENCY("'240ms'"), "too short for this network", NONE},
     {"two round trips do not fit", NODES(3) LATENCY("'260ms'"), "too short for this network",
-     TWICE_AND_FIVE_TIMES, "cause: an overly short ... !mitigates"},
+     TWICE_AND_FIVE_TIMES, "cause: an overly short"},
     {"wider", NODES(3), "wider range", TIMEOUT("1s", "4s"), "less likely ... !lengthens"},
     {"narrower than a round trip", TIMERS_OF("1s", "1001ms", "100ms"), "wider range",
      TIMEOUT("1s", "1.75s"), "so narrow"},
@@ -188,9 +188,9 @@ static const struct row timers[] = {
     {"below the default", PRESET("etcd-3.5", ", 'election_ticks': 5"), "default timeouts",
      R "election_ticks=null", "cause: timeouts below ... lengthens"},
     {"under three times the default", PRESET("etcd-3.5", ", 'election_ticks': 29"),
-     "default timeouts", R "election_ticks=null", "shortens; only mitigates ... !cause"},
+     "default timeouts", R "election_ticks=null", "shortens ... !cause"},
     {"three times the default", PRESET("etcd-3.5", ", 'election_ticks': 30"), "default timeouts",
-     R "election_ticks=null", "cause: timeouts far above ... !mitigates"},
+     R "election_ticks=null", "cause: timeouts far above"},
     {"equal timers", NODES(3), "same timers", NONE},
     {"one node is faster", OVERRIDES("'n1': {'election_timeout': ['500ms', '1s']}"), "same timers",
      "cluster.overrides.n1.election_timeout=null", "!shortens"},
@@ -212,48 +212,15 @@ static const struct row timers[] = {
 #define TWO_LINKS(first, second)                                                                   \
     LATENCY("'1ms', 'links': [{" LINK(                                                             \
         ", " first) "}, {'from': 'n1', 'to': 'n3', 'both': true, " second "}]")
-#define DISK_PAUSE_AND_CUT                                                                         \
-    NODES(3)                                                                                       \
-    THEN(FOR("5s", "disk-stall", "n1", "5s") AND FOR("12s", "pause", "n2", "1s")                   \
-             AND DO("15s", "cut", LINK(", 'for': '5s'")))
-static const struct row removals[] = {
-    {"a stalled disk among other faults", DISK_PAUSE_AND_CUT, "healthy disks",
-     "timeline[1].skip=true"},
-    {"a pause among them", DISK_PAUSE_AND_CUT, "enough CPU", "timeline[2].skip=true"},
-    {"a cut among them", DISK_PAUSE_AND_CUT, "Fix the network", "timeline[3].skip=true"},
-    {"a full disk", NODES(3) THEN(FOR("5s", "disk-full", "n2", "5s")), "filling up",
-     "timeline[1].skip=true"},
-    {"a lying disk", NODES(3) THEN(FOR("5s", "disk-lie", "n2", "5s")), "durable",
-     "timeline[1].skip=true", "keeps data"},
+static const struct proposal removals[] = {
     {"writes of a quarter timeout", FSYNC("'250ms'"), "faster", "disk.fsync=10ms",
      "cause: disk writes that take up to 250 ms ... !spike ... !a setting"},
     {"faster writes", FSYNC("'249ms'"), "faster", NONE},
-    {"two pauses", NODES(3) THEN(FOR("5s", "pause", "n1", "1s") AND FOR("9s", "pause", "n2", "1s")),
-     "enough CPU", "timeline[1].skip=true timeline[2].skip=true", "!mitigates"},
     {"steps of 1 % of the timeout", RAFT_WITH("'nodes': 3, 'step': '10ms'", ""), "enough CPU",
      "cluster.step=100us"},
     {"faster steps", RAFT_WITH("'nodes': 3, 'step': '9ms'", ""), "enough CPU", NONE},
-    {"a clock jumps", NODES(3) THEN(DO("5s", "clock-jump", "'node': 'n2', 'by': '2s'")), "clocks",
-     "timeline[1].skip=true"},
     {"a clock drifts", NODES(3) ", 'clock': {'n2': {'drift_ppm': 1000}}", "clocks",
      "clock.n2.drift_ppm=0", "cause: clock drift"},
-    {"a stall", NODES(3) THEN(FOR("5s", "apply-stall", "n2", "1s")), "from stalling",
-     "timeline[1].skip=true", "log replay"},
-    {"etcd stalls", PRESET("etcd-3.5", "") THEN(FOR("5s", "apply-stall", "n2", "1s")),
-     "from stalling", "timeline[1].skip=true", "defragment"},
-    {"a crash is nobody's bad network", NODES(3) THEN(AT("5s", "crash", "n1")), "Fix the network",
-     NONE},
-    {"a split that heals can recur",
-     NODES(3) THEN(DO("5s", "partition", "'sides': [['n1'], ['n2', 'n3']], 'for': '5s'")),
-     "Fix the network", "timeline[1].skip=true", "only mitigates ... !firewalls"},
-    {"a lasting split", NODES(3) THEN(DO("5s", "partition", "'sides': [['n1'], ['n2', 'n3']]")),
-     "Fix the network", "timeline[1].skip=true", "!mitigates"},
-    {"one cut link", NODES(3) THEN(DO("5s", "cut", LINK(", 'for': '5s'"))), "Fix the network",
-     "timeline[1].skip=true", "!mitigates"},
-    {"a delay that ends", NODES(3) THEN(DO("5s", "delay", LINK(", 'add': '1s', 'for': '5s'"))),
-     "closer", NONE},
-    {"a lasting delay is distance", NODES(3) THEN(DO("5s", "delay", LINK(", 'add': '1s'"))),
-     "closer", "timeline[1].skip=true"},
     {"1 % loss", NODES(3) ", 'network': {'loss': 0.01}", "Fix the network", "network.loss=0",
      "cause: 1 % packet loss"},
     {"less loss", NODES(3) ", 'network': {'loss': 0.009}", "Fix the network", NONE},
@@ -295,7 +262,7 @@ static const struct row removals[] = {
 
 #define ZONES(count, zones) RAFT_WITH("'nodes': " #count ", 'zones': " zones, "")
 #define NAMES_ALL "'from': ['n1', 'n2'], 'to': 'n3', 'add': '1ms'"
-static const struct row members[] = {
+static const struct proposal members[] = {
     {"the quorum survived", NODES(3) THEN(CRASH("'n1'")), "voters instead", NONE},
     {"3 voters become 5", NODES(3) THEN(CRASH("'n1', 'n2'")), "voters instead", "cluster.nodes=5",
      "Run 5 voters instead of 3: the quorum then survives 2 failures ... !cause"},
@@ -382,7 +349,7 @@ static const struct row members[] = {
 
 #define HANDS_OVER R "stop_hands_over=true"
 #define ROLLING(second) THEN(FOR("5s", "crash", "n1", "2s") AND FOR("6s", "crash", "n2", second))
-static const struct row procedures[] = {
+static const struct proposal procedures[] = {
     {"a crash is an accident", NODES(3) THEN(FOR("5s", "crash", "n1", "2s")), "before you stop",
      NONE},
     {"unless it is planned", NODES(3) THEN(DO("5s", "crash", "'node': 'n1', 'planned': true")),
@@ -551,7 +518,7 @@ static const struct row procedures[] = {
 #define WRITER(more)                                                                               \
     NODES(3) ", 'clients': [{'propose': {'every': '1s'}" more "}]" THEN(AT("5s", "crash", "n1"))
 #define T "topics[0]."
-static const struct row topics[] = {
+static const struct proposal topics[] = {
     {"unclean elections are on", KAFKA(6, REPLICAS(3, 2) ", 'unclean_leader_election': true"),
      "unclean", T "unclean_leader_election=false",
      "(unclean.leader.election.enable = false) ... a setting ... keeps data"},
@@ -575,11 +542,11 @@ static const struct row topics[] = {
     {"3 of 3 allows none", KAFKA(6, REPLICAS(3, 3)), "in-sync replica:", T "min_insync_replicas=2",
      "cause: a minimum ISR size of 3; a setting ... !risky"},
     {"2 replicas", KAFKA(6, REPLICAS(2, 1)), "each partition more", T "replication_factor=3",
-     "cause: a replication factor of 2 ... !mitigates ... !on 3 brokers"},
+     "cause: a replication factor of 2 ... !on 3 brokers"},
     {"a fourth replica needs a broker", USUAL, "each partition more",
      T "replication_factor=4 cluster.nodes=7 cluster.controllers=['n4','n5','n6'] "
        "cluster.brokers=['n1','n2','n3','n7']",
-     "on 4 brokers ... only mitigates ... !cause"},
+     "on 4 brokers ... !cause"},
     {"a new broker would fail too", USUAL TIMELINE(CRASH("'n1', 'n2', 'n3'")),
      "each partition more", NONE},
     {"no flush", USUAL, "Flush", T "flush_each_record=true", "(flush.messages = 1)"},
@@ -629,7 +596,7 @@ static const struct row topics[] = {
 #define HUNG_DISK NODES(3) THEN(AT("5s", "disk-stall", "n2"))
 static const struct {
     enum harm_id harm;
-    struct row row;
+    struct proposal row;
 } harms[] = {
     {HARM_data_lost, {"no timeout against data loss", USUAL, "timeout", NONE}},
     {HARM_data_lost, {"a flush may save data", USUAL, "Flush", T "flush_each_record=true"}},
@@ -647,13 +614,11 @@ static const struct {
      {"or a replica that is out of sync", USUAL TIMELINE(AT("5s", "disk-stall", "n2")),
       "Stop the faulty", NONE}},
     {HARM_clients_unserved, {"no timeout ends a stall", STALL, "Halve", NONE}},
-    {HARM_clients_unserved,
-     {"removing the stall does", STALL, "from stalling", "timeline[1].skip=true"}},
 };
 
 TEST_ROWS(an_option_is_proposed_only_where_it_differs_and_matters, options)
 TEST_ROWS(proposed_timers_follow_from_the_delays_and_the_defaults, timers)
-TEST_ROWS(each_fault_and_slow_part_has_one_removal, removals)
+TEST_ROWS(each_standing_condition_has_one_removal, removals)
 TEST_ROWS(more_or_other_voters_are_proposed_only_if_a_rerun_would_be_fair, members)
 TEST_ROWS(a_procedure_is_proposed_only_where_an_operator_could_act, procedures)
 TEST_ROWS(settings_of_topics_and_clients_stay_within_their_range, topics)
@@ -661,5 +626,31 @@ TEST_ROWS(settings_of_topics_and_clients_stay_within_their_range, topics)
 TEST_EACH(a_fix_must_suit_the_harm, 0, countof(harms))
 {
     check_with_harm(&harms[_i].row, harms[_i].harm);
+}
+END_TEST
+
+static const struct {
+    const char *entry, *remedy;
+} remedies[] = {
+    {FOR("5s", "disk-stall", "n1", "5s"), "healthy disks"},
+    {FOR("5s", "disk-full", "n2", "5s"), "filling up"},
+    {FOR("5s", "disk-lie", "n2", "5s"), "durable"},
+    {FOR("5s", "pause", "n2", "1s"), "enough CPU"},
+    {FOR("5s", "apply-stall", "n2", "1s"), "from stalling ... defragment"},
+    {DO("5s", "clock-jump", "'node': 'n2', 'by': '2s'"), "clocks"},
+    {DO("5s", "cut", LINK(", 'for': '5s'")), "Fix the network ... !firewalls"},
+    {DO("5s", "delay", LINK(", 'add': '1s', 'for': '5s'")), "Fix the network"},
+    {DO("5s", "delay", LINK(", 'add': '1s'")), "closer"},
+    {AT("5s", "crash", "n1"), "none"},
+};
+
+TEST_EACH(each_kind_of_fault_has_its_remedy, 0, countof(remedies))
+{
+    struct advised *it = advised_run(
+        str("'duration': '12s', " PRESET("etcd-3.5", "") TIMELINE("%s"), remedies[_i].entry));
+    const char *remedy =
+        fault_remedy(&(struct fixes){&it->scenario, .run = it->run}, it->scenario.items);
+    assert_says(remedies[_i].entry, remedy ? remedy : "none", remedies[_i].remedy);
+    advised_free(it);
 }
 END_TEST

@@ -44,8 +44,7 @@ enum fix_trait {
     /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
      * REMOVES_FAULTS fixes are tried on it. */
     AVOIDS_STALLS = 1 << 6,
-    LOSES_SERVER = 1 << 7, /* the fix gives up a server, so its price is always printed */
-    RISKS_DATA = 1 << 8    /* acknowledged data is less safe */
+    LOSES_SERVER = 1 << 7 /* the fix gives up a server, so its price is always printed */
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only

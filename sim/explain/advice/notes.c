@@ -189,7 +189,7 @@ static void note_hidden_failures(const struct advice *advice, struct row *row)
 
 static void note_price(struct row *row, const struct fix_kind *kind)
 {
-    if (kind->traits & RISKS_DATA)
+    if (kind->effort == EFFORT_RISKY)
         add_note(row, NOTE_RISK, str("Risk: %s.", kind->price));
     else if (kind->price)
         add_note(row, NOTE_COST, str("Cost: %s.", kind->price))->is_minor =
