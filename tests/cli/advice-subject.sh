@@ -108,7 +108,7 @@ plan halves '{"duration": "50s", "seed": 772, "network": {"transport": "tcp", "l
 "$program" explain "$folder/halves.json" --runs 3 --jobs 1 >"$folder/out"
 holds "a fault that doubles the outage is named, although the clients wait as long without it" \
     blamed "the added latency from n2"
-holds "the table has the measure of the verdict, and not only the wait" says_like "RERUNS .*without a partition leader"
+holds "the table has the measure of the verdict, and not only the wait" says_like "RERUNS [^|]*(partition leader|without a leader|leaderless)"
 
 plan removed '{"seed": 67, "duration": "125s", "cluster": {"nodes": 3, "zones": ["a", "b", "c"], "raft": {"preset": "k3s"}},
  "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.25]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},

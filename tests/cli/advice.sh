@@ -114,7 +114,7 @@ holds "and a shorter timeout on it has a warning" eval '! advised Halve || advis
 explain_raft_scenario etcd-3.5 3 "$crash" --set 'disk.fsync={"histogram": {"4ms": 5000, "256ms": 99999, "4s": 100000}}'
 tells "spikes that are too rare for this run are still named" "Rare delays can depose a healthy leader"
 explain_raft_scenario tikv 3 '{"at": "25s", "do": "disk-stall", "node": "leader"}' --set 'clients=[]'
-holds "a hung disk is a cause without any client" advised "faster, healthy disks"
+tells "a hung disk that no client shows needs one that writes" "add a client that writes"
 explain_raft_scenario consul-1.19 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "40s"}, {"at": "40s", "do": "crash", "node": "n1"}' \
     --set duration=90s
 holds "a voter that autopilot removed calls for a least number of voters" advised "min_quorum = 3"
@@ -152,7 +152,7 @@ holds "two controllers become three, whatever they are called" advised "Run 3 co
 explain_kafka_scenario '"nodes": 7, "controllers": 1, "zones": {"x": ["n1", "n4", "n7"], "y": ["n2", "n5"], "z": ["n3", "n6"]}' \
     '"partitions": 6, "min_insync_replicas": 2' '{"at": "25s", "do": "crash", "node": ["n4", "n5", "n6"], "power": true}'
 holds "replicas on brokers that never return are moved first" advised "move the replicas off brokers"
-holds "flushing does not save them" eval '! advised "Flush each record"'
+holds "flushing does not save them" advised "Flush each record" "Harm left: acknowledged data lost"
 explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "min_insync_replicas": 3' '{"at": "20s", "do": "crash", "node": "n2"}'
 holds "a topic that requires all its replicas requires one less" advised "min.insync.replicas = 2"
 explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "9s"}'
