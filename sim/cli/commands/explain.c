@@ -84,10 +84,13 @@ static int explain_scenario(const char *program, const struct scenario *scenario
         strs_add(&all.sets, settings->items[i]);
     variant_append_changes(&all, &tolerant);
     const struct settings more = {(uint32_t)all.sets.count, all.sets.items};
-    if (tolerant.sets.count && apply_variant(&tolerant, scenario, &changed))
+    if (tolerant.sets.count && apply_variant(&tolerant, scenario, &changed)) {
+        for (uint32_t i = 0; i < scenario->item_count; i++) /* the lines of the user's file */
+            changed.items[i].place = scenario->items[i].place;
         explain_run(program, &changed, given, &more);
-    else
+    } else {
         explain_run(program, scenario, given, settings);
+    }
     scenario_close(&changed);
     return STATUS_HELD;
 }
