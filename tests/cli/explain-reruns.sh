@@ -1,28 +1,57 @@
 # Tests that the table of reruns shows what a single figure would hide.
 . tests/cli/lib/claims.sh
 
-explain() { "$program" explain "tests/cli/schedules/$1.json" --jobs 1 "${@:2}" >"$folder/out"; }
+explain() { "$program" explain "tests/cli/$1.json" --jobs 1 "${@:2}" >"$folder/out"; }
 
-explain fix-lengthens-run --runs 3 --format json
-holds "a fix that lowers a share only by lengthening the run does not help" json_has '
-    [.advice[] | select(.does | startswith("Take one step at a time") and (contains("In addition") | not))] |
-    length > 0 and all(.subject.value < 0.9 * .subject.value_before and (.helps | not))'
-
-explain clients-give-up-sooner --runs 3
-tells "requests that fail only with a fix are counted" "longest wait failed requests as written 3.2 s 0 with fix 1 1.8 s 3"
-tells "a fix that only removes a fault shares its row" "without line 5 (fix 2) 501 ms 0"
-
-explain acks-1-and-pause --runs 3
-holds "a trade-off has a row, with its gain and its price" says_like "as written 136 [0-9]+ 25 s .* with trade-off 0 0 29.4 s"
-holds "  and a column of zeros is left out" lacks "failed requests"
-
-explain full-disk-and-power-loss --runs 3
-holds "a setting that only shortens the wait is a row" says "with clients[0].timeout=1s 3.64 % - 3.81 s 33"
-beyond_sample || exit 0
-explain stall-during-roll
-holds "  unless it does not on most seeds" eval 'says "as written 45 s" && lacks "timeout.ms"'
-
-explain lucky-seed
-holds "a fix that ends the problem only on this seed shows the other seeds" says_like "with fix [0-9] 0 % [1-9][0-9.]* %"
-holds "faults on one line are told apart by their actions" says "without delay" "without crash"
+explain incidents/lost-records --runs 3
+holds "the usual cure of lost records comes first, although clients wait a little longer" \
+    advised_first "acks = all" "replication factor 3" "New harm" "| 0/0 6"
+holds "half of that cure says what it costs" advised "acks = all for the producer)." "Worse: longest wait and failed requests"
+holds "a setting is a cause" blamed "isolation of b1" "producers that wait only for the leader"
+holds "a cause's remedy is on its row" advised "Without the network isolation" "Remedy: fix the network" "timeline[0].skip=true"
+holds "rows from few runs say so" says "The rows rest on only 4 runs"
 holds "the table fits 80 columns" fits
+
+explain incidents/two-of-three --runs 2
+holds "half a cure says what remains, and a wait without an end has no length" \
+    advised "Run 5 controllers instead of 3 Harm left: clients not served" "no end/no end"
+
+explain incidents/backlog --runs 2
+holds "an earlier outage is no cause of a backlog" eval 'blamed "disk slowdown" && lacks "Without the full disk"'
+holds "  and a longer session timeout does not end the backlog" lacks "Lengthen the session timeout"
+
+explain incidents/not-split --runs 2 --format json
+holds "a longer client timeout only hides the failures, and comes last" \
+    reruns_have 'changes[-1] | (.text | contains("request timeout")) and (warnings | index("hides"))'
+holds "failed requests leave out the cold start" reruns_have 'without[0].this_seed | .failed == 0'
+
+explain schedules/fix-lengthens-run --runs 3 --format json
+holds "a change that lowers a share only by lengthening the run is no row" \
+    reruns_have '[change("one step at a time") | select(.is_pair | not)] == []'
+
+beyond_sample || exit 0
+
+explain incidents/slow-broker --format json
+holds "a reaction that helps less if done late is a row, with a note" \
+    reruns_have 'any(change("with SIGTERM"); .shown and (.is_pair | not) and .this_seed.wait_ms < 11000 and noted("done late"))'
+holds "a reaction that loses records comes last" reruns_have 'changes[-1] | .this_seed.lost > 0 and (warnings | index("risk"))'
+
+explain incidents/two-replicas --format json
+holds "a third replica comes before a lower minimum ISR size, which is a risk" reruns_have '
+    (changes[0].text | contains("replication factor 3")) and (changes[-1] | (.text | contains("fewer in-sync")) and noted("Risk"))'
+
+explain incidents/stale-consumer
+holds "a change that helps only this seed shows the others" advised "replica.lag.time.max.ms = 10000" "17/53" "not clearly on the others"
+
+explain incidents/bystander --format json
+holds "a follower's earlier fault is no cause" reruns_have 'without[0] | .entry == "timeline[0]" and (.is_cause or .shown | not)'
+
+explain incidents/lossy-leader --format json
+holds "faster heartbeats are not offered without their cost" reruns_have 'all(change("heartbeats twice"); warnings != [])'
+
+explain incidents/dead-member --format json
+holds "a change that only cuts the failed requests is a row" reruns_have 'change("one server") | .this_seed.failed < 20'
+
+explain schedules/lucky-seed --format json
+holds "a change that ends the problem only on some seeds says so" \
+    reruns_have 'all(changes[] | select(.this_seed.measure == 0 and .median.measure > 0); warnings | index("remains"))'

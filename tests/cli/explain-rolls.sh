@@ -3,8 +3,8 @@
 
 # Explains a scenario as JSON. Arguments: its name, flags.
 explain() { "$program" explain "$folder/$1.json" --runs 3 --format json "${@:2}"; }
-# Succeeds if a jq condition holds for the list of advised fixes that take one step at a time.
-steps() { json_has "[.advice[] | select(.helps) | select(.does | contains(\"one step at a time\"))] | $1"; }
+# Succeeds if a jq condition holds for the rows that take one step at a time.
+steps() { reruns_have "[change(\"one step at a time\") | select(.is_pair | not)] | $1"; }
 waits='length == 1 and (.[0].set | any(contains("healthy_for")))'
 # Writes a scenario whose nodes need about 35 s to catch up after 10 s. Arguments: name, timeline.
 write_slow_catch_up()
@@ -28,7 +28,7 @@ plan kafka '{"duration": "50s", "cluster": {"nodes": 3, "startup": "8s", "warm_s
   "clients": [{"produce": {"topic": "t", "every": "1s"}}],
   "timeline": [{"at": "10s", "do": "stop", "node": "each:node", "every": "6s", "for": "20s"}]}'
 expect "a hasty roll of Kafka is explained" 0 explain kafka
-holds "  and waits until no partition is under-replicated" steps "$waits"' and (.[0].does | contains("under-replicated"))'
+holds "  and waits until no partition is under-replicated" steps "$waits"' and (.[0].text | contains("under-replicated"))'
 
 plan etcd '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
   "clients": [{"propose": {"every": "1s"}}],

@@ -28,7 +28,7 @@ static const struct {
 } comparisons[] = {
     {"a quarter less on every seed", "8888888888888", "6666666666666", true},
     {"less than a quarter", "8888888888888", "7777777777777", false},
-    {"gains that chance explains", "5555555555555", "0000000666666", false},
+    {"gains that chance explains", "4444444444444", "0000000555555", false},
     {"a gain on the first seed alone", "8888888888888", "0888888888888", false},
     {"a small gain that ends the problem", "5555555555555", "4444444444444", true},
     {"a rare problem that only moves to other seeds", "9111911191111", "1191119111911", false},

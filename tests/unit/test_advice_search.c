@@ -12,7 +12,6 @@ struct claim {
 #define ETCD PRESET("etcd-3.5", "")
 #define CHURN SECONDS(15) PRESET("etcd-3.4", "") THEN(FOR("2s", "isolate", "n3", "10s"))
 #define FAILOVER SECONDS(10) ETCD THEN(AT("5s", "crash", "n1"))
-#define PAUSE SECONDS(10) ETCD THEN(FOR("2s", "pause", "n1", "3s"))
 #define SLOW_DISKS SECONDS(10) ETCD ", 'disk': {'fsync': '3s'}"
 #define TWO_CRASHES SECONDS(10) ETCD THEN(AT("1s", "crash", "n1") AND AT("6s", "crash", "leader"))
 #define OBJECTIVE(metric, limit)                                                                   \
@@ -58,7 +57,8 @@ static const struct claim tables[] = {
     {"no protection is given up without a harm",
      SECONDS(10) OPTIONS("'check_quorum': true, 'pre_vote': true") THEN(AT("5s", "isolate", "n1")),
      "!check_quorum=false"},
-    {"a longer timeout that keeps a paused leader only hides the outage", PAUSE,
+    {"a longer timeout that keeps a stalled leader only hides the outage",
+     SECONDS(15) ETCD WRITER("5s") THEN(FOR("2s", "disk-stall", "n1", "4s")) OBJECTIVE("outage.total_ms", "<= 10ms"),
      "Lengthen the election timeout ... Only hides the outages"},
     {"a third site survives each zone",
      SECONDS(10) ZONES(3, "{'a': ['n1', 'n2'], 'b': ['n3']}") THEN(AT("5s", "crash", "zone:a")),
