@@ -225,7 +225,9 @@ static const char *deviation_text(const struct explain *explain, uint32_t at)
     return IF(deed, "%s's clock was wrong%s.", node, because_of_fault_text(explain, deed));
 }
 
-uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t at)
+/* One election timeout can start several campaigns in a row, such as a pre-vote and then a vote.
+ * Returns the index of the first campaign in the series that `campaign` belongs to. */
+static uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t at)
 {
     const struct campaign_start *calls = explain->watch->starts;
     for (uint32_t i = at; i-- > 0 && (calls[at].after_prevote || calls[at].made_up);)

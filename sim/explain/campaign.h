@@ -80,9 +80,6 @@ const char *failure_words(enum failure failure);
 bool is_forced(const struct campaign *campaign);
 /* Says which timeout expired. Returns "" if something else started the campaign. */
 const char *timeout_text(const struct explain *explain, uint32_t campaign);
-/* One election timeout can start several campaigns in a row, such as a pre-vote and then a vote.
- * Returns the index of the first campaign in the series that `campaign` belongs to. */
-uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campaign);
 /* Describes the votes that a campaign got and missed, and how it ended. */
 const char *campaign_text(const struct explain *explain, uint32_t campaign);
 

@@ -1,6 +1,5 @@
 /* Adds measured waits to a timeline: those of Raft's clients, and the one that it is about. */
 #include "sim/cluster/sets.h"
-#include "sim/explain/long_wait.h"
 #include "sim/explain/timeline_parts.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/measure/outage.h"

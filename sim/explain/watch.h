@@ -118,10 +118,10 @@ struct lost_leader {
     uint32_t lost;
     uint64_t heard_ns; /* when a follower last heard from it, before the outage or in it */
     bool up, runs, paused, quorum;
-    bool quit;                 /* it stepped down because too few followers answered */
-    bool silent;               /* a slow disk write or processing step has kept it from sending */
-    uint64_t led_ns, led_term; /* when it began to work as leader, and in which term */
-    uint64_t deposing_term;    /* the higher term that deposed it, or 0 */
+    bool quit;              /* it stepped down because too few followers answered */
+    bool silent;            /* a slow disk write or processing step has kept it from sending */
+    uint64_t led_term;      /* in which it worked as leader */
+    uint64_t deposing_term; /* the higher term that deposed it, or 0 */
     /* Start and end of the leader's disk write in progress. The start is NONE_NS if there is no
      * such write. The end is NONE_NS if the write never finished. */
     uint64_t write_from_ns, write_to_ns;
@@ -200,7 +200,7 @@ struct watched_node {
     uint64_t stopped_ns; /* when it crashed or became blocked */
     uint64_t skipped;    /* ticks fast-forwarded since the timer restarted */
     uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* see struct campaign_start */
-    uint64_t led_ns, led_term;                           /* see struct lost_leader */
+    uint64_t led_term;                                   /* see struct lost_leader */
     uint32_t last;                                       /* 1 + the index of its last campaign */
 };
 
@@ -252,8 +252,6 @@ struct watch {
 
 /* Returns the run's trace event number `position`, or NULL if it is not in the ring buffer. */
 const struct seen *trace_event_at(const struct watch *watch, uint64_t position);
-/* Returns the ballot of `voter` in campaign number `at`, or NULL. */
-struct watched_vote *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter);
 void observe_quorum_event(struct watch *watch, const struct cluster_state *cluster,
                           const struct record *record);
 /* Updates the periods without a quorum. Call it after each step. */

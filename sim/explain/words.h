@@ -68,6 +68,8 @@ const char *because_of_fault_text(const struct explain *explain, const struct de
 bool is_permanently_down(const struct explain *explain, uint32_t node);
 /* Returns the run's value of a metric that is a count, or 0 if the run does not measure it. */
 uint64_t measured_count(const struct explain *explain, const char *metric);
+/* Returns how much of the time passed without a working Raft leader. */
+uint64_t leaderless_ns_during(const struct run *run, struct interval time);
 /* Returns the duration of an outage. An open outage counts up to the end of the run. */
 uint64_t outage_duration_ns(const struct run *run, const struct episode *outage);
 
