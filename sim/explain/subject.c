@@ -61,24 +61,20 @@ struct subject subject_to_explain(const struct run *run)
 
 /* ---- the part of the run ---- */
 
-/* Every failover makes clients wait somewhat longer than it takes, so a wait counts half, and a
- * short one not at all. The loss of a controller stops no client, so it counts only if nothing else
- * does. */
+/* Returns the longest failover, or else the longest wait. The loss of a controller stops no client,
+ * so it counts only if nothing else does. */
 static struct run_part longest_outage(const struct run *run)
 {
-    const uint32_t subjects = OUTAGES_OF_SERVICE & ~(has_controller(run) ? OUTAGES_OF(LEADER) : 0);
-    struct run_part longest = {0};
-    uint64_t most_ns = 0;
-    for (struct outage one = {0}; outage_next(run->measures, subjects, &one);) {
-        bool is_wait = !(1U << one.subject & OUTAGES_OF_LEADERS);
-        uint64_t weight_ns = outage_length_ns(&one) / (is_wait ? 2 : 1);
-        if ((one.cold_start && one.ending != ENDED_NEVER) ||
-            (longest.kind && weight_ns <= most_ns) ||
-            (is_wait && outage_length_ns(&one) < LONG_WAIT_NS))
-            continue;
-        most_ns = weight_ns;
-        longest = outage_part(run->measures, &one);
-    }
+    const uint32_t leaders = has_controller(run) ? OUTAGES_OF(PARTITION) : OUTAGES_OF_LEADERS;
+    struct run_part longest =
+        longest_outage_part(run->measures, leaders, NULL, (struct interval){0, NS_MAX});
+    if (longest.kind)
+        return longest;
+    for (struct outage one = {0};
+         outage_next(run->measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &one);)
+        if ((!one.cold_start || one.ending == ENDED_NEVER) &&
+            outage_length_ns(&one) >= LONG_WAIT_NS)
+            keep_longest_part(&longest, outage_part(run->measures, &one));
     if (longest.kind)
         return longest;
     /* A request that queued is in no list of outages. */

@@ -5,6 +5,7 @@
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/account.h"
+#include "sim/show/run_judgement.h"
 #include "sim/show/subject.h"
 
 /* ---- Raft's clients ---- */
@@ -245,5 +246,6 @@ void timeline_add_figures(struct timeline *timeline)
         timeline_covers(timeline, run->simulated_ns))
         timeline_require(timeline, run->simulated_ns, data_loss_cause_text(explain));
     if (judge->broken && timeline_covers(timeline, judge->at_ns))
-        timeline_require(timeline, judge->at_ns, str("The rule %s was broken", judge->rule));
+        timeline_require(timeline, judge->at_ns,
+                         str_capital(broken_rule_text(run->scenario, judge->rule)));
 }

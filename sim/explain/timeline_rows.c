@@ -10,8 +10,8 @@
 
 enum {
     BRIEF_ROWS = 10,
-    BRIEF_BYTES = 750,     /* about 14 lines in a terminal */
-    OPTIONAL_ROWS_MIN = 2, /* these are shown however many rows are required */
+    BRIEF_BYTES = 550,     /* about 11 lines in a terminal */
+    OPTIONAL_ROWS_MIN = 1, /* this many are shown however many rows are required */
     FOLDED_MIN = 3,
     VERBOSE_FOLDED_MIN = 21
 };

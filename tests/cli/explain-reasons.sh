@@ -127,7 +127,7 @@ plan resumed '{"duration": "60s", "seed": 467,
  "timeline": [{"at": "15s", "do": "crash", "for": "9s", "optional": true, "node": "random"},
   {"at": "20s", "do": "pause", "for": "6s", "optional": true, "node": "leader"}]}'
 "$program" explain "$folder/resumed.json" --runs 1 --jobs 1 >"$folder/out"
-tells "a paused leader's heartbeats do not keep arriving" "After its pause, n4 sent heartbeats until 26.00"
+tells "a paused leader's heartbeats do not keep arriving" "After its pause, n4 sent heartbeats until 26.0"
 
 plan removal '{"duration": "75s", "seed": 186,
  "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "2ms"]}},
