@@ -1,6 +1,8 @@
-# Tests that causes and fixes concern the subject of `explain`, on random incidents with objectives.
+# Tests the laws of explain's table of reruns, on random incidents with and without topics.
 . tests/cli/lib/claims.sh
 at_full_speed || unset THOROUGH # The full size takes minutes even without the sanitizers.
 
-holds "removing a necessary cause lowers the subject's measure, and so does every numbered fix, whose row is that of its run" \
-    python3 -B tests/drawn/advice_laws.py "$program" "$folder/laws" 1 "$(few_or_all 6 300)"
+last=2
+! beyond_sample || last=$(few_or_all 20 200)
+holds "a row's command reproduces it; an objective, other targets or a harmless fault remove no cure, and add no cause" \
+    python3 -B tests/drawn/advice_laws.py "$program" "$folder/laws" 1 "$last"

@@ -49,19 +49,21 @@ def causes(rows: list[Json]) -> set[str]:
     return named | {"without any fault" for row in rows if row["entry"] and (row["is_cause"] or row["enough_alone"])}
 
 
-def differences(cures: list[Json], before: list[Json], after: list[Json]) -> Iterator[str]:
-    kinds = {kind_of(row) for row in single_changes(after)}
-    for cure in cures:
-        if kind_of(cure) not in kinds:
-            yield f"the row '{cure['text']}' is gone"
-    for cause in sorted(causes(after) - causes(before)):
-        yield f"{cause} became a cause"
+def lost_cures(cures: list[Json], rows: list[Json]) -> Iterator[str]:
+    kinds = {kind_of(row) for row in single_changes(rows)}
+    return (f"the row '{cure['text']}' is gone" for cure in cures if kind_of(cure) not in kinds)
+
+
+def added_causes(before: list[Json], after: list[Json]) -> Iterator[str]:
+    return (f"{cause} became a cause" for cause in sorted(causes(after) - causes(before)))
 
 
 def changes_of_table(case: Case, rows: list[Json], name: str, scenario: Json) -> Iterator[str]:
     cures = [row for row in single_changes(rows) if row["removes_problem"]]
     case.count("cure" if cures else "no cure", scenario)
-    yield from differences(cures, rows, rows_of(case, name, scenario))
+    after = rows_of(case, name, scenario)
+    yield from lost_cures(cures, after)
+    yield from added_causes(rows, after)
 
 
 @law("Raft", "Kafka", "change", "without")
@@ -87,7 +89,8 @@ def command_reproduces_row(case: Case) -> Iterator[str]:
 
 @law("cure")
 def objective_removes_no_fix(case: Case) -> Iterator[str]:
-    """If the run misses a limit on the clients' wait that a change meets, that change is a row with and without the limit."""
+    """If the run misses a limit on the clients' wait that a change meets, that change is a row with and without the limit.
+    The limit adds no cause, unless it makes the explanation about another measure."""
     scenario, rows = troubled_incident(case)
     written = rows[0]
     waits = [(written[key] or written["this_seed"])["wait_ms"] or 0 for key in ("this_seed", "median")]
@@ -97,7 +100,10 @@ def objective_removes_no_fix(case: Case) -> Iterator[str]:
     require(cures and WAIT not in scenario.get("objectives", {}))
     case.count("cure", scenario)
     stricter = scenario | {"objectives": scenario.get("objectives", {}) | {WAIT: f"<= {limit_ms}ms"}}
-    yield from differences(cures, rows, rows_of(case, "stricter", stricter))
+    after = rows_of(case, "stricter", stricter)
+    yield from lost_cures(cures, after)
+    if after and after[0]["this_seed"]["measure"] == written["this_seed"]["measure"]:
+        yield from added_causes(rows, after)
 
 
 def with_other_targets(scenario: Json, result: Json) -> Json:
