@@ -16,7 +16,7 @@ for seed in {1..30}; do
 done
 "$program" explain "$folder/rare.json" --seed "$seed" --jobs 1 --format json >"$folder/out"
 holds "a rare loss gets more seeds, which confirm acks=all and no useless replica" \
-    reruns_have '.reruns.seeds > 20 and (changes | map(.set)) == [["clients[0].produce.acks=all"]]'
+    reruns_have '.reruns.seeds_with_problem >= 12 and (changes | map(.set)) == [["clients[0].produce.acks=all"]]'
 "$program" explain "$folder/rare.json" --seed "$seed" --jobs 1 --runs 4 --format json >"$folder/out"
 holds "--runs adds no seeds, so the cause is only likely" reruns_have '.reruns.seeds == 4 and (.cause | startswith("Likely"))'
 

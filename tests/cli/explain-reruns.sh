@@ -29,6 +29,12 @@ explain schedules/fix-lengthens-run --runs 3 --format json
 holds "a change that lowers a share only by lengthening the run is no row" \
     reruns_have '[change("one step at a time") | select(.is_pair | not)] == []'
 
+# This leader answers only the newest of the reads that it confirms together.
+sed 's/node->host->answer_read(node->sim, node->reads\[done\]/if (done + 1 == node->read_count) &/' examples/own-raft/minimal.c >"$folder/batch.c"
+cc -shared -fPIC -Iexamples/own-raft -o "$folder/batch.so" "$folder/batch.c"
+explain incidents/stray --backend "$folder/batch.so" --seed 5 --runs 8
+holds "a fault long before a lost read is no cause" eval 'says "also occurs without the faults" && lacks -i "cause:"'
+
 beyond_sample || exit 0
 
 explain incidents/slow-broker --format json

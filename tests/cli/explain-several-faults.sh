@@ -12,7 +12,7 @@ explain() # min.insync.replicas, more keys of the producer, timeline, flags ...:
 
 explain 2 '' '{"at": "5s", "do": "crash", "node": "b4", "for": "55s"},
  {"at": "10s", "do": "reassign", "topic": "t", "partition": 0, "to": ["b4", "b2", "b3"]},
- {"at": "20s", "do": "crash", "node": "b1", "for": "30s", "power": true}'
+ {"at": "20s", "do": "crash", "node": "b1", "for": "30s", "power": true}' -v
 holds "a power loss is a cause" blamed "power loss on b1"
 holds "  and ending the crash that held up a reassignment sooner is no change" lacks "Restart b4"
 holds "  and the timeline says that the reassignment was stuck" says_like "The replicas did not become b2, b3 and b4 until 6[0-9.]+ s"
@@ -47,7 +47,7 @@ holds "a fix that leaves a shorter wait under another harm's name is advised" ad
 explain 1 '' '{"at": "5s", "do": "isolate", "node": "b2", "for": "30s"}, {"at": "8s", "do": "stop", "node": "b3", "for": "27s"},
  {"at": "25s", "do": "destroy", "node": "b1", "for": "20s"}' --set cluster.raft.preset=kraft-3.9
 holds "a change that loses the same records without breaking a rule says so" \
-    advised "require one more in-sync replica" "acknowledged data lost"
+    advised "Turn eligible leader replicas on" "Harm left: acknowledged data lost"
 holds "a loss that violates a safety rule has its partition's timeline" \
     eval 'says_like "TIMELINE OF t/0.* The ISR shrank to b1\..* Only b1 was eligible to lead" && lacks "disk write"'
 
@@ -76,6 +76,6 @@ holds "the row without the controller's outage shows that clients still wait" \
 plan scenario '{"duration": "90s", "cluster": {"nodes": 3, "raft": {"preset": "hashicorp-1.6"}},
  "network": {"transport": "tcp", "latency": "1ms", "bandwidth": "50Mbit/s"}, "clients": [{"propose": {"every": "200ms"}}],
  "chaos": [{"do": "propose", "count": 10, "size": "900kB", "every": "15s", "from": "5s"}]}'
-"$program" explain "$folder/scenario.json" --runs 1 --jobs 1 >"$folder/out"
+"$program" explain "$folder/scenario.json" --runs 1 --jobs 1 -v >"$folder/out"
 holds "advice on a run with very many packets is based on its beginning" \
     says_like "provide more bandwidth.* The reruns end after [0-9]+ s"

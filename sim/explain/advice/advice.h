@@ -43,7 +43,7 @@ struct row {
     const char *text;
     const char *remedy;       /* for ROW_WITHOUT; may be NULL */
     const struct item *entry; /* the fault that is left out, or NULL */
-    struct row *parts[2];     /* of a pair of changes */
+    struct row *parts[2];     /* of a pair; the second is NULL if it needs the first */
     struct note *notes;
     size_t note_count;
     uint64_t rank[3]; /* the keys by which changes are ordered */

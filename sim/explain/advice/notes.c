@@ -152,10 +152,12 @@ static bool worsens(const struct advice *advice, const struct row *row, enum fig
 static void note_figures(const struct advice *advice, struct row *row)
 {
     struct strs worse = {0};
+    if (worsens(advice, row, FIGURE_MEASURE))
+        strs_add(&worse, goal_measure_name(&advice->trials.goal));
     if (worsens(advice, row, FIGURE_WAIT))
-        strs_add(&worse, "longest wait");
+        strs_add_once(&worse, "longest wait");
     if (worsens(advice, row, FIGURE_FAILED))
-        strs_add(&worse, "failed requests");
+        strs_add_once(&worse, "failed requests");
     /* A deliberate failover changes the mean, but makes no other failover slower. */
     if (!(row->fix.traits & MOVES_LEADER) && worsens(advice, row, FIGURE_FAILOVER))
         strs_add(&worse, "mean failover");
