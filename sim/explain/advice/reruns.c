@@ -35,13 +35,6 @@ static const char *command_text(const struct explain *explain, struct strs sets)
 
 /* ---- sentences ---- */
 
-/* Lists the names, with semicolons if a comma or an "and" in one of them would confuse. */
-static const char *list_text(struct strs names)
-{
-    const char *all = strs_join(names, " ");
-    return strchr(all, ',') || strstr(all, " and ") ? strs_join(names, "; ") : strs_and(names);
-}
-
 /* Returns the line of causes, or "". */
 static const char *causes_text(const struct advice *advice)
 {
@@ -61,7 +54,7 @@ static const char *causes_text(const struct advice *advice)
         return "";
     const char *label = advice->trials.is_rare ? "Likely cause" : "Cause";
     const char *named =
-        IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"), list_text(causes));
+        IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"), strs_join(causes, "; "));
     if (enough.count)
         return SENTENCES(named, str("%s %s %senough alone%s.", str_capital(strs_and(enough)),
                                     enough.count > 1 ? "are" : "is", IF(enough.count > 1, "each "),
@@ -99,7 +92,7 @@ static const char *notes_text(const struct explain *explain, const struct row *r
     if (row->remedy && (row->is_cause || row->is_enough_alone))
         strs_add(&sentences, str("Remedy: %s.", lower_case(row->remedy)));
     if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone)
-        strs_add(&sentences, "Not a cause.");
+        strs_add(&sentences, "No clear cause.");
     if (!brief && row->kind == ROW_CHANGE && *fix_reason(&row->fix))
         strs_add(&sentences, str("%s.", fix_reason(&row->fix)));
     for (enum note_kind kind = 0; kind < NOTE_KIND_COUNT; kind++)
@@ -234,7 +227,10 @@ static struct table table_of(const struct explain *explain, const struct advice 
         for (size_t i = 0; i < table.row_count; i++) {
             const char *cell = cell_text(advice, table.rows[i], figure);
             differs |= strcmp(cell, cell_text(advice, table.rows[i], FIGURE_MEASURE)) != 0;
-            has_figure |= strpbrk(cell, "123456789n") != NULL;
+            const struct score *median =
+                median_run(goal, advice->before, &table.rows[i]->fix.variant, figure);
+            has_figure |= table.rows[i]->fix.variant.scores->figures[figure] ||
+                          (median && median->figures[figure]);
             width = max_u64(width, text_width(cell));
         }
         if (figure != FIGURE_MEASURE && !(differs && has_figure))
