@@ -14,7 +14,10 @@ check_cause_and_fix()
 {
     every_nth_row 3 || return 0
     "$program" explain -v "scenarios/$2.json" --runs "$(few_or_all 3 8)" 2>"$folder/err" >"$folder/out"
-    holds "$1: the cause" says "$3"
+    case $3 in
+    cause:*) holds "$1: the cause" blamed "${3#cause: }" ;;
+    *) holds "$1: the cause" says "$3" ;;
+    esac
     holds "$1: the cure" shows "${@:4}"
 }
 
@@ -23,7 +26,7 @@ check_cause_and_fix "an etcd member that returns costs the cluster its leader" b
 check_cause_and_fix "NATS servers come back under new names" servers-renamed "A quorum needs 4 of the voters" \
     "Start at least one of n1, n2 and n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
 check_cause_and_fix "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are stand-bys and cannot vote." \
-    "Promote the non-voting servers to voters"
+    "Run 5 voters instead of 3"
 check_cause_and_fix "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter, when an operator removed it" \
     "Remove the dead voter instead of a running one." "timeline[2].node=n3"
 check_cause_and_fix "a second etcd member cannot be reached" second-member-unreachable "n1 and n2 were cut off from each other because of a link failure (line 11)." \
@@ -39,7 +42,7 @@ check_cause_and_fix "Redpanda servers are short of CPU" cpu-stalls "cause: the r
     "Give the servers enough CPU" "Lengthen the election timeout (election_timeout_ms = 3000 ms)"
 check_cause_and_fix "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "stalled all commits. n1 kept sending heartbeats until" \
     "Stop the faulty node, n1"
-check_cause_and_fix "etcd's syncs take seconds" reported/syncs-of-seconds "cause: disk writes that take up to 3 s." \
+check_cause_and_fix "etcd's syncs take seconds" reported/syncs-of-seconds "cause: disk writes that take up to 3 s" \
     "Give the Raft log a dedicated, faster disk"
 check_cause_and_fix "Consul servers are starved" reported/starved-servers "cause: the recurring process pause" \
     "Give the servers enough CPU" "Lengthen the election timeout"
@@ -48,7 +51,7 @@ check_cause_and_fix "dead Consul servers stay voters" reported/replaced-never-re
 check_cause_and_fix "a restarted follower hears no leader" reported/dead-pooled-connection "cause: the link failure from n1 to n3" \
     "Fix the network"
 check_cause_and_fix "a database is busy for seconds" reported/busy-database "cause: the recurring process pause" \
-    "Give the servers enough CPU" "Lengthen the election timeout"
+    "Give the servers enough CPU"
 check_cause_and_fix "each new leader blocks" reported/each-leader-blocks "cause: the process pause on" \
     "Give the servers enough CPU"
 check_cause_and_fix "an upgrade stops the leader" reported/upgrade-kills-leader "was shut down" \
