@@ -23,7 +23,7 @@ plan alone '{"seed": 7331, "duration": "130s", "cluster": {"nodes": ["b1", "b2",
  "timeline": [{"at": "15.1s", "do": "crash", "node": "partition-leader:pay/0", "power": true},
   {"at": "35.1s", "do": "isolate", "node": "partition-follower:pay/0", "for": "80s"},
   {"at": "55.1s", "do": "reassign", "topic": "pay", "partition": 0, "to": ["b1", "b3", "b2"]}]}'
-explain alone
+explain alone -v
 tells "a node that refuses a change of the ISR is not called the controller" "lost its controller, b2." "b2 refused a change of the ISR."
 holds "a reassignment that only reorders the replicas is not said to change them" \
     eval 'says "The reassignment of pay/0" && lacks -E "The replicas (became|did not|never)"'

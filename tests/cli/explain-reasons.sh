@@ -12,7 +12,7 @@ plan zone '{"seed": 23, "duration": "70s", "cluster": {"nodes": 3, "raft": {"pre
  "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.2]}}, "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
  "clients": [{"propose": {"every": "200ms"}}],
  "timeline": [{"at": "25s", "do": "crash", "node": ["n1", "n2"], "power": true, "for": "30s"}]}'
-"$program" explain "$folder/zone.json" --runs 1 --jobs 1 >"$folder/out"
+"$program" explain "$folder/zone.json" -v --runs 1 --jobs 1 >"$folder/out"
 holds "a pre-vote whose requests were lost says so, although a newer term ended it" \
     says_like 'n3 asked for pre-votes, and got only 1 of 3\. n1 and n2 (never got|had not answered|were down)'
 
