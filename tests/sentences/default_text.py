@@ -1,5 +1,6 @@
 """Splits the default text of `raftsim explain` into paragraphs, which have the same form as those of its JSON."""
 import re
+from itertools import takewhile
 
 
 def paragraph(label, lines):
@@ -39,8 +40,15 @@ def block_paragraphs(lines):
             yield paragraph(label, [text, *rest])
 
 
+def without_advice(text):
+    """Removes everything after the timeline and the sections on a failure: the steps, the reruns and the commands."""
+    blocks = text.strip().split("\n\n")
+    timeline = next(i for i, block in enumerate(blocks) if block.startswith("TIMELINE"))
+    sections = takewhile(lambda block: block.startswith(("HOW THE RULE", "THE STATE OF")), blocks[timeline + 1:])
+    return "\n\n".join([*blocks[:timeline + 1], *sections])
+
+
 def paragraphs_about_the_run(text):
-    """Returns the paragraphs that say what happened. Omits the cause, the steps, the advice and the last commands."""
-    head, *blocks = re.split(r"^(?:HOW TO GET |WHAT WOULD HAVE HELPED|instant )", text, flags=re.M)[0].strip().split("\n\n")
-    return [*head_paragraphs(head.splitlines()),
-            *(one for block in blocks if "Cause:" not in block for one in block_paragraphs(block.splitlines()))]
+    """Returns the paragraphs that say what happened."""
+    head, *blocks = without_advice(text).split("\n\n")
+    return [*head_paragraphs(head.splitlines()), *(one for block in blocks for one in block_paragraphs(block.splitlines()))]

@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 import advice_claims
-from default_text import block_paragraphs, head_paragraphs
+from default_text import block_paragraphs, head_paragraphs, without_advice
 from draw import MS, Setting
 from facts import Facts
 from raft_story import check_story, in_raft_terms, outage_starts
@@ -19,12 +19,6 @@ from topics_draw import CONTROLLERS, random_scenario, scenario_text
 from topics_trace import Trace, instant
 
 FLAGS = ["--runs", "1", "--jobs", "1"]
-
-
-def without_advice(text):
-    """Removes the paragraph on the cause, and everything from the recovery steps or the advice on."""
-    text = re.split(r"^(?:HOW TO GET .*|WHAT WOULD HAVE HELPED|instant )", text, flags=re.M)[0]
-    return re.sub(r"^  Cause: .*?\n\n", "", text, flags=re.M | re.S)
 
 
 def sentences(paragraph):
