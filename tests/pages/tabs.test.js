@@ -26,8 +26,8 @@ function native(scenario, command, ...flags) {
 }
 
 /* Returns the trace hash that the flags of each advised fix or prevention give. */
-const hashesOfFixes = (scenario, {advice, preventions = [], advice_about: staging}) => [...advice.filter(fix => fix.helps && fix.actionable), ...preventions]
-  .map(fix => native(scenario, 'run', ...[...staging, ...fix.set].flatMap(one => ['--set', one])).trace_hash);
+const hashesOfFixes = (scenario, {reruns}) => reruns.rows.filter(row => row.kind === 'change' || (row.remedy && row.cause))
+  .map(row => native(scenario, 'run', ...row.set.flatMap(one => ['--set', one])).trace_hash);
 
 async function openTab(page, tab) {
   await page.locator(`#show-${tab}`).click();
@@ -47,8 +47,8 @@ playgroundTest('each tab begins with the native verdict, keeps the warnings and 
 
 playgroundTest('Apply gives the run of the native flags, and is undone in one step', {fragment: linkTo(CLOUDFLARE)}, async page => {
   await openTab(page, 'explain');
-  assert.match(await text(page, '#explain'), /Turn pre-vote on[^]*RERUNS[^]*as written\s*1.44 s[^]*with fix 1\s*0 ms/i);
-  await page.locator('.apply').first().click();
+  assert.match(await text(page, '#explain'), /RERUNS[^]*As written[^]*Turn pre-vote on/i);
+  await page.locator('tr', {hasText: 'Turn pre-vote on'}).locator('.apply').first().click();
   await waitForResult(page);
   await openTab(page, 'details');
   const hash = await text(page, '#trace-hash');
@@ -62,10 +62,10 @@ playgroundTest('Apply gives the run of the native flags, and is undone in one st
 for (const name of ['incidents/i7-all-initialise', 'kraft-cannot-dial', 'new-address', 'reported/remote-waits-1000-ticks'])
   test(`the edits of each fix for ${name} give the hash of its flags`, () => {
     const scenario = shipped(name), explanation = native(scenario, 'explain', '-v', '--runs', '2');
-    const hashes = explanation.page.flatMap(({items}) => items).filter(({edits}) => edits)
+    const hashes = explanation.page.flatMap(({items}) => items).flatMap(({rows = []}) => rows.flat()).filter(({edits}) => edits)
       .map(({edits}) => native(withValues(scenario, edits), 'run').trace_hash);
     assert.ok(hashes.length);
-    assert.deepEqual(hashes.sort(), hashesOfFixes(scenario, explanation).sort()); /* the page groups them */
+    assert.deepEqual(hashes.sort(), hashesOfFixes(scenario, explanation).sort());
   });
 
 playgroundTest('a sweep is drawn over the previous one, and opens its worst seed', {}, async page => {

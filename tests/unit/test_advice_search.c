@@ -53,12 +53,14 @@ static const struct claim tables[] = {
          TIMELINE(FOR("5s", "stop", "n1", "15s") AND FOR("35s", "stop", "n1", "15s")),
      "[enough: Without the shutdown ... [enough: Without the shutdown ... !Without any"},
     {"the disks are the cause, not the fault", SLOW_DISKS THEN(FOR("8s", "pause", "n3", "1ms")),
-     "needs no fault ... [Without the process pause ... [cause: Without disk writes ... fsync=10ms]"},
+     "needs no fault ... [Without the process pause ... "
+     "[cause: Without disk writes ... fsync=10ms]"},
     {"no protection is given up without a harm",
      SECONDS(10) OPTIONS("'check_quorum': true, 'pre_vote': true") THEN(AT("5s", "isolate", "n1")),
      "!check_quorum=false"},
     {"a longer timeout that keeps a stalled leader only hides the outage",
-     SECONDS(15) ETCD WRITER("5s") THEN(FOR("2s", "disk-stall", "n1", "4s")) OBJECTIVE("outage.total_ms", "<= 10ms"),
+     SECONDS(15) ETCD WRITER("5s") THEN(FOR("2s", "disk-stall", "n1", "4s"))
+         OBJECTIVE("outage.total_ms", "<= 10ms"),
      "Lengthen the election timeout ... Only hides the outages"},
     {"a third site survives each zone",
      SECONDS(10) ZONES(3, "{'a': ['n1', 'n2'], 'b': ['n3']}") THEN(AT("5s", "crash", "zone:a")),
@@ -69,7 +71,8 @@ static const struct claim tables[] = {
      "cluster.nodes=7 ... Would not survive the loss of zone a."},
     {"quorum reads prevent a stale read",
      SECONDS(8) PRESET("etcd-3.5", ", 'read': 'local'")
-         ", 'clients': [{'propose': {'every': '200ms'}}, {'read': {'every': '200ms', 'ask': 'any'}}]"
+         ", 'clients': [{'propose': {'every': '200ms'}}, "
+         "{'read': {'every': '200ms', 'ask': 'any'}}]"
          THEN(AT("2s", "isolate", "n3")),
      "cluster.raft.read=index ... !election_ticks"},
     {"an unclean election is a cause, although turning it off has a price",

@@ -41,8 +41,8 @@ static const struct flag flags[] = {
     FLAGS_SCENARIO(AT(settings)),
     FLAG_STRICT(AT(settings)),
     {"runs", "N",
-     "test each recommendation on N other seeds (default: 20, fewer if runs are long, "
-     "and up to 100 if the harm is rare)",
+     "repeat each rerun on N other seeds (default: 20, fewer if runs are long, "
+     "and up to 100 if the problem is rare)",
      take_seed_count, .offset = AT(options)},
     {"seeds", "N", "same as --runs", take_seed_count, .offset = AT(options)},
     FLAG_JOBS(AT(options.jobs)),

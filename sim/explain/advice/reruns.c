@@ -321,10 +321,11 @@ static cJSON *page_row(const struct explain *explain, const struct advice *advic
 {
     const struct strs sets = sets_of(advice, row);
     const struct settings settings = {(uint32_t)sets.count, sets.items};
-    cJSON *edits =
-        row->kind == ROW_AS_WRITTEN || row->entry || explain->page.report->settings->count
-            ? NULL
-            : settings_as_edits(explain->page.scenario->file, &settings);
+    bool can_apply =
+        row->kind == ROW_CHANGE || (row->remedy && (row->is_cause || row->is_enough_alone));
+    cJSON *edits = !can_apply || explain->page.report->settings->count
+                       ? NULL
+                       : settings_as_edits(explain->page.scenario->file, &settings);
     cJSON *cells = cJSON_CreateArray();
     ADD_ITEM(cells,
              OBJECT(KEY("text", row->text), KEY("below", doc_json_words(notes_text(explain, row))),
