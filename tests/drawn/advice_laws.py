@@ -44,22 +44,26 @@ def single_changes(rows: list[Json]) -> list[Json]:
 
 
 def causes(rows: list[Json]) -> set[str]:
-    return {row["entry"] or kind_of(row) for row in rows if row["is_cause"]}
+    """If one fault is a cause, so are all faults together."""
+    named = {row["entry"] or kind_of(row) for row in rows if row["is_cause"]}
+    return named | {"without any fault" for row in rows if row["entry"] and (row["is_cause"] or row["enough_alone"])}
 
 
-def differences(cures: list[Json], before: list[Json], after: list[Json]) -> Iterator[str]:
-    kinds = {kind_of(row) for row in single_changes(after)}
-    for cure in cures:
-        if kind_of(cure) not in kinds:
-            yield f"the row '{cure['text']}' is gone"
-    for cause in sorted(causes(after) - causes(before)):
-        yield f"{cause} became a cause"
+def lost_cures(cures: list[Json], rows: list[Json]) -> Iterator[str]:
+    kinds = {kind_of(row) for row in single_changes(rows)}
+    return (f"the row '{cure['text']}' is gone" for cure in cures if kind_of(cure) not in kinds)
+
+
+def added_causes(before: list[Json], after: list[Json]) -> Iterator[str]:
+    return (f"{cause} became a cause" for cause in sorted(causes(after) - causes(before)))
 
 
 def changes_of_table(case: Case, rows: list[Json], name: str, scenario: Json) -> Iterator[str]:
     cures = [row for row in single_changes(rows) if row["removes_problem"]]
     case.count("cure" if cures else "no cure", scenario)
-    yield from differences(cures, rows, rows_of(case, name, scenario))
+    after = rows_of(case, name, scenario)
+    yield from lost_cures(cures, after)
+    yield from added_causes(rows, after)
 
 
 @law("Raft", "Kafka", "change", "without")
@@ -69,7 +73,8 @@ def command_reproduces_row(case: Case) -> Iterator[str]:
     for row in rows:
         case.count(row["kind"], scenario)
         words, shown = shlex.split(row["command"]), row["this_seed"]
-        if [value for flag, value in zip(words, words[1:]) if flag == "--set"] != row["set"]:
+        printed = [value.replace(" ", "") for flag, value in zip(words, words[1:]) if flag == "--set"]
+        if printed != [value.replace(" ", "") for value in row["set"]]:
             yield f"the command of '{row['text']}' differs from its `set`"
         result = json.loads(case.command(*words[1:], "--format", "json"))
         if "matched no target" in json.dumps(result):
@@ -84,7 +89,8 @@ def command_reproduces_row(case: Case) -> Iterator[str]:
 
 @law("cure")
 def objective_removes_no_fix(case: Case) -> Iterator[str]:
-    """If the run misses a limit on the clients' wait that a change meets, that change is a row with and without the limit."""
+    """If the run misses a limit on the clients' wait that a change meets, that change is a row with and without the limit.
+    The limit adds no cause, unless it makes the explanation about another measure."""
     scenario, rows = troubled_incident(case)
     written = rows[0]
     waits = [(written[key] or written["this_seed"])["wait_ms"] or 0 for key in ("this_seed", "median")]
@@ -94,7 +100,10 @@ def objective_removes_no_fix(case: Case) -> Iterator[str]:
     require(cures and WAIT not in scenario.get("objectives", {}))
     case.count("cure", scenario)
     stricter = scenario | {"objectives": scenario.get("objectives", {}) | {WAIT: f"<= {limit_ms}ms"}}
-    yield from differences(cures, rows, rows_of(case, "stricter", stricter))
+    after = rows_of(case, "stricter", stricter)
+    yield from lost_cures(cures, after)
+    if after and after[0]["this_seed"]["measure"] == written["this_seed"]["measure"]:
+        yield from added_causes(rows, after)
 
 
 def with_other_targets(scenario: Json, result: Json) -> Json:

@@ -44,8 +44,7 @@ enum fix_trait {
     /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
      * REMOVES_FAULTS fixes are tried on it. */
     AVOIDS_STALLS = 1 << 6,
-    LOSES_SERVER = 1 << 7, /* the fix gives up a server, so its price is always printed */
-    RISKS_DATA = 1 << 8    /* acknowledged data is less safe */
+    LOSES_SERVER = 1 << 7 /* the fix gives up a server, so its price is always printed */
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
@@ -126,8 +125,6 @@ struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
  * full stop. The whole text of a pair of fixes counts as the instruction. */
 const char *fix_instruction(const struct fix *fix);
 const char *fix_reason(const struct fix *fix);
-/* Returns the drawbacks of a fix or of both fixes of a pair, or "". */
-const char *fix_price(const struct fix *fix);
 /* Returns a fix that combines two others. `second` must have been listed for the scenario with
  * `first` applied. */
 struct fix pair_of_fixes(const struct fix *first, const struct fix *second);

@@ -54,7 +54,7 @@ static const char *causes_text(const struct advice *advice)
         return "";
     const char *label = advice->trials.is_rare ? "Likely cause" : "Cause";
     const char *named =
-        IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"), strs_and(causes));
+        IF(causes.count, "%s%s: %s.", label, IF(causes.count > 1, "s"), strs_join(causes, "; "));
     if (enough.count)
         return SENTENCES(named, str("%s %s %senough alone%s.", str_capital(strs_and(enough)),
                                     enough.count > 1 ? "are" : "is", IF(enough.count > 1, "each "),
@@ -69,7 +69,7 @@ static const char *causes_text(const struct advice *advice)
 static const char *cells_text(const struct advice *advice)
 {
     uint32_t with = count_other_problems(advice->before);
-    return with ? str("this seed/median of %s", str_counted(with, "other")) : "this seed";
+    return with ? str("this seed/median of %u", with) : "this seed";
 }
 
 /* Says how the other seeds were chosen, and whether the rows rest on few runs. */
@@ -92,13 +92,12 @@ static const char *notes_text(const struct explain *explain, const struct row *r
     if (row->remedy && (row->is_cause || row->is_enough_alone))
         strs_add(&sentences, str("Remedy: %s.", lower_case(row->remedy)));
     if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone)
-        strs_add(&sentences, "Not a cause.");
+        strs_add(&sentences, "No clear cause.");
     if (!brief && row->kind == ROW_CHANGE && *fix_reason(&row->fix))
         strs_add(&sentences, str("%s.", fix_reason(&row->fix)));
     for (enum note_kind kind = 0; kind < NOTE_KIND_COUNT; kind++)
         for (const struct note *note = row->notes; note < row->notes + row->note_count; note++)
-            if (note->kind == kind &&
-                (!brief || kind != NOTE_COST || row->fix.traits & LOSES_SERVER))
+            if (note->kind == kind && !(brief && note->is_minor))
                 strs_add(&sentences, SENTENCES(note->text, brief ? NULL : note->detail));
     return strs_join(sentences, " ");
 }
@@ -228,7 +227,10 @@ static struct table table_of(const struct explain *explain, const struct advice 
         for (size_t i = 0; i < table.row_count; i++) {
             const char *cell = cell_text(advice, table.rows[i], figure);
             differs |= strcmp(cell, cell_text(advice, table.rows[i], FIGURE_MEASURE)) != 0;
-            has_figure |= strpbrk(cell, "123456789n") != NULL;
+            const struct score *median =
+                median_run(goal, advice->before, &table.rows[i]->fix.variant, figure);
+            has_figure |= table.rows[i]->fix.variant.scores->figures[figure] ||
+                          (median && median->figures[figure]);
             width = max_u64(width, text_width(cell));
         }
         if (figure != FIGURE_MEASURE && !(differs && has_figure))
@@ -319,10 +321,11 @@ static cJSON *page_row(const struct explain *explain, const struct advice *advic
 {
     const struct strs sets = sets_of(advice, row);
     const struct settings settings = {(uint32_t)sets.count, sets.items};
-    cJSON *edits =
-        row->kind == ROW_AS_WRITTEN || row->entry || explain->page.report->settings->count
-            ? NULL
-            : settings_as_edits(explain->page.scenario->file, &settings);
+    bool can_apply =
+        row->kind == ROW_CHANGE || (row->remedy && (row->is_cause || row->is_enough_alone));
+    cJSON *edits = !can_apply || explain->page.report->settings->count
+                       ? NULL
+                       : settings_as_edits(explain->page.scenario->file, &settings);
     cJSON *cells = cJSON_CreateArray();
     ADD_ITEM(cells,
              OBJECT(KEY("text", row->text), KEY("below", doc_json_words(notes_text(explain, row))),
