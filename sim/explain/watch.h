@@ -43,6 +43,7 @@ struct watched_vote {
     bool refused, granted, held; /* held: the voter was blocked when it was asked */
     bool writing, written;       /* the voter began to store the vote; the vote is durable */
     uint64_t sent_ns, arrived_ns, answered_ns, heard_ns;
+    uint64_t lost_ns; /* if `lost` */
     /* `a` and `b` give the details of a refusal, depending on its reason:
      * - already voted: the node voted for;
      * - newer log: the voter's last term and index;
@@ -83,7 +84,6 @@ struct campaign_start {
         blocked_to_ns;
     enum stop stop;
     uint64_t log_term, log_last;
-    uint64_t committed_ns; /* when it first committed in the term that it won; 0: never */
 };
 
 /* A period without a quorum, in which the same voters were running and connected. When those voters
@@ -118,10 +118,10 @@ struct lost_leader {
     uint32_t lost;
     uint64_t heard_ns; /* when a follower last heard from it, before the outage or in it */
     bool up, runs, paused, quorum;
-    bool quit;                 /* it stepped down because too few followers answered */
-    bool silent;               /* a slow disk write or processing step has kept it from sending */
-    uint64_t led_ns, led_term; /* when it began to work as leader, and in which term */
-    uint64_t deposing_term;    /* the higher term that deposed it, or 0 */
+    bool quit;              /* it stepped down because too few followers answered */
+    bool silent;            /* a slow disk write or processing step has kept it from sending */
+    uint64_t led_term;      /* in which it worked as leader */
+    uint64_t deposing_term; /* the higher term that deposed it, or 0 */
     /* Start and end of the leader's disk write in progress. The start is NONE_NS if there is no
      * such write. The end is NONE_NS if the write never finished. */
     uint64_t write_from_ns, write_to_ns;
@@ -200,7 +200,7 @@ struct watched_node {
     uint64_t stopped_ns; /* when it crashed or became blocked */
     uint64_t skipped;    /* ticks fast-forwarded since the timer restarted */
     uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* see struct campaign_start */
-    uint64_t led_ns, led_term;                           /* see struct lost_leader */
+    uint64_t led_term;                                   /* see struct lost_leader */
     uint32_t last;                                       /* 1 + the index of its last campaign */
 };
 
@@ -244,14 +244,14 @@ struct watch {
     size_t block_count, block_room;
     struct record *lock_failures; /* each begins a sleep: see world/lock.h */
     size_t lock_failure_count, lock_failure_room;
+    struct record *processes; /* each start or exit of a node */
+    size_t process_count, process_room;
     struct flights flights;
     struct standstill standstill;
 };
 
 /* Returns the run's trace event number `position`, or NULL if it is not in the ring buffer. */
 const struct seen *trace_event_at(const struct watch *watch, uint64_t position);
-/* Returns the ballot of `voter` in campaign number `at`, or NULL. */
-struct watched_vote *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter);
 void observe_quorum_event(struct watch *watch, const struct cluster_state *cluster,
                           const struct record *record);
 /* Updates the periods without a quorum. Call it after each step. */

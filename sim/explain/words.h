@@ -1,8 +1,5 @@
 /* Defines the context of the run being explained, and helpers that name its nodes and faults in
- * text.
- *
- * A sentence that names a fault changes how later sentences refer to it (see `named`). So build
- * such sentences in separate statements, in the order in which they are read. */
+ * text. */
 #ifndef SIM_EXPLAIN_WORDS_H
 #define SIM_EXPLAIN_WORDS_H
 
@@ -20,10 +17,6 @@ struct explain {
     const struct cluster_state *cluster; /* same as run->cluster */
     const struct watch *watch;
     const struct explain_options *options;
-    /* the faults that the explanation has already named; NULL if each paragraph must stand alone */
-    struct map *named;
-    bool below_head;                /* the reader has seen the run's most serious harm */
-    const struct subject *pictured; /* what the picture beside the text is about, or NULL */
 };
 
 /* Returns true for the short explanation, which is printed without -v. */
@@ -40,6 +33,11 @@ void reload_outages_and_campaigns(struct explain *explain);
 /* Lists the names of the nodes, as in "n1, n2 and n3". */
 const char *names_text(const struct explain *explain, const struct raft_set *set);
 const char *name_of(const struct explain *explain, uint32_t node);
+/* Returns true if the run has Kafka topics, and the Raft leader acts as their controller. Returns
+ * false for a system that elects partition leaders without a controller. */
+bool has_controller(const struct run *run);
+/* Returns what the Raft leader is called in this run: "controller" or "leader". */
+const char *leader_noun(const struct explain *explain);
 /* Returns the name of the messages that show a leader is alive, such as "heartbeats". */
 const char *leader_heartbeat_noun(const struct explain *explain);
 /* Returns the name of the timeout that started the campaign, such as "election timeout". */
@@ -60,26 +58,18 @@ const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *outage);
 /* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
 const char *dial_failure_phrase(const struct deed *fault);
-/* Returns a phrase that names the fault, as in "the crash of n1 (line 24)". Also marks the fault as
- * named, so that later sentences need not repeat it. */
+/* Returns a phrase that names the fault, as in "the crash of n1 (line 24)". */
 const char *fault_phrase_text(const struct explain *explain, const struct deed *fault);
-/* Like fault_phrase_text, but `note` follows the line number inside the parentheses. */
-const char *fault_with_note_text(const struct explain *explain, const struct deed *fault,
-                                 const char *note);
-/* Returns a phrase such as "the crash of n1 (line 11, from 20.000 s to 40.000 s)". A fault can end
- * at different times on different nodes or links, so `query` selects the node or link whose end
- * time is shown. */
-const char *fault_with_times_text(const struct explain *explain, const struct deed *fault,
-                                  const struct fault_query *query);
-bool is_fault_already_named(const struct explain *explain, const struct deed *fault);
 /* Returns a clause such as " because of a crash (line 24)" for a sentence that already names the
- * node. Returns "" if `fault` is NULL, or if the short explanation has already named the fault. */
+ * node. Returns "" if `fault` is NULL. */
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault);
 /* Returns true if the node is down and nothing in the scenario brings it back: a fault that never
  * ends keeps it down or fails its writes. */
 bool is_permanently_down(const struct explain *explain, uint32_t node);
 /* Returns the run's value of a metric that is a count, or 0 if the run does not measure it. */
 uint64_t measured_count(const struct explain *explain, const char *metric);
+/* Returns how much of the time passed without a working Raft leader. */
+uint64_t leaderless_ns_during(const struct run *run, struct interval time);
 /* Returns the duration of an outage. An open outage counts up to the end of the run. */
 uint64_t outage_duration_ns(const struct run *run, const struct episode *outage);
 

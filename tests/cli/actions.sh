@@ -47,7 +47,7 @@ check "  but it does if the other was chosen by its role" "$(entry 5 crash '"lea
     "$notes == [\"fault-left-in-place\"]"
 run_timeline "$(entry 5 crash '["n1", "n2", "n3"]'), $(entry 20 restart '["n1", "n2", "n3"]')" >/dev/null
 "$program" explain "$folder/case.json" --runs 1 >"$folder/out"
-tells "explain blames the crash, and not the restart that ends it" "Cause: the crash of n1"
+holds "explain blames the crash, and not the restart that ends it" eval 'blamed "the crash of" && ! blamed restart'
 run_timeline "$(entry 3 crash '"leader"'), $(entry 8 restart '"all"')" >/dev/null
 expect "  and tries its fixes on a restart of down and running nodes" 0 "$program" explain "$folder/case.json" --jobs 1
 check "a client without a timeout waits while all nodes are down" "$(entry 5 crash '"all"' '"for": "10s"')" \
@@ -106,6 +106,13 @@ check "  and without, the run is undecided and names it" "$(entry 5 crash '"lead
     '.exit_status == 6 and (.why | contains("wait_for_leader"))'
 check "  and if none comes, the fault never fired" "$(entry 5 crash '"all"'), $(entry 6 crash '"leader"' '"wait_for_leader": true')" \
     'any(.harms[]; .name == "fault-not-fired")'
+postponed="$(entry 5 crash '"leader"'), $(entry 5.1 crash '"leader"' '"wait_for_leader": true, "id": "x"')"
+check "an action on the same node as a postponed one waits for it" "$postponed, $(entry 5.2 restart '"same-as:x"')" \
+    '.exit_status == 0 and .actions[2].at_ms > .actions[1].at_ms and .actions[2].nodes == .actions[1].nodes'
+check "  but not if it was planned before it, and the hint is not about the leader" "$postponed, $(entry 5.05 restart '"same-as:x"')" \
+    '.exit_status == 6 and (.why | contains("had hit no node"))'
+run_timeline "$(entry 5 remove-node '"n2"'), $(entry 5.05 add-node '"n2"')" -v >"$folder/out"
+holds "a node that is added back right after its removal is removed only once" test "$(grep -c 'n2 was removed' "$folder/out")" = 1
 
 # ---- partitions that leave nodes out ----
 

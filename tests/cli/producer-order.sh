@@ -38,7 +38,7 @@ holds "one record fails after it has waited 60 s for the buffer" \
 refused "a buffer must hold a batch" "at least one batch" \
     run "$folder/kill.json" --set 'clients[0].produce.buffer=1kB'
 
-"$program" explain "$folder/kill.json" -v --set min.insync.replicas=2 >"$folder/out"
+"$program" explain "$folder/kill.json" --format json --set min.insync.replicas=2 >"$folder/out"
 holds "explain names the partition that held up a connection" \
     says_like "waited behind t/[0-5] on the producer's connection"
 "$program" explain "$folder/kill.json" -v "${pause[@]}" "${small[@]}" >"$folder/out"
@@ -75,7 +75,7 @@ holds "--set takes delivery.timeout.ms" \
     trace_satisfies 'any(.record == "produce_given_up")' --set replication.factor=1 --set delivery.timeout.ms=31000
 plan far "$(jq 'del(.timeline) | .network.latency = "40ms"' "$folder/kill.json")"
 "$program" explain "$folder/far.json" --set buffer.memory=16KiB >"$folder/out"
-holds "explain advises a larger buffer if it was full" advised Survive "buffer.memory = 33554432"
+holds "explain advises a larger buffer if it was full" advised "buffer.memory = 33554432"
 "$program" baseline save "$folder/far.json" --runs 24 >/dev/null 2>&1
 expect "a baseline accepts a larger buffer" 0 "$program" baseline check "$folder/far.json" --set buffer.memory=64MiB
 expect "  and stops one that is too small" 1 "$program" baseline check "$folder/far.json" --set buffer.memory=16KiB

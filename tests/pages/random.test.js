@@ -1,13 +1,17 @@
 /* Uses the playground at random, and checks after each step that something changed, that nothing is broken, and that
- * the verdict has its reason. SEED and STEPS choose another session, and EXAMPLES=all uses every shipped scenario. */
+ * the verdict has its reason. SEED and STEPS choose another session, and EXAMPLES=all uses every shipped scenario.
+ * Two laws follow, about scenarios that are made by clicks. SESSIONS sets how many of those are made. */
 import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {Clicker} from './clicker.js';
 import {seededRandom, text} from './pictures.js';
-import {picture, playgroundTest, replaceText} from './playground.js';
+import {native, picture, playgroundTest, replaceText} from './playground.js';
+import {fewOrAll} from './thorough.js';
 import {withValue} from '../../sim/show/pages/playground/edits.js';
 import {parseFragment} from '../../sim/show/pages/playground/link.js';
 import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
 
-const {SEED = 1, STEPS = 200, EXAMPLES} = process.env;
+const {SEED = 1, STEPS = 200, SESSIONS = fewOrAll(40, 400), EXAMPLES} = process.env;
 const next = seededRandom(Number(SEED) * 7919), oneOf = list => list[Math.floor(next() * list.length)];
 
 /* Returns what a user can see of the page and the picture, including the canvas. */
@@ -108,3 +112,76 @@ playgroundTest(`${STEPS} random clicks and edits each do something, and leave no
       if (process.env.VERBOSE) console.log(steps.at(-1), await frame.locator('#answer, #done, #judgement').allTextContents());
     }
   });
+
+/* ---- laws about clicks ---- */
+
+const CLUSTERS = {
+  paper: WELCOME,
+  etcd: JSON.stringify({duration: '20s', cluster: {nodes: 3, raft: {preset: 'etcd-3.6'}}, network: {transport: 'tcp'}, clients: [{propose: {every: '200ms'}}]}),
+  Kafka: JSON.stringify({duration: '30s', cluster: {nodes: 3, brokers: 3, raft: {preset: 'kraft-4.3'}}, topics: [{name: 't', partitions: 2}]}),
+};
+
+const SECOND = 1e6;
+
+function randomTarget({run}, isLink) {
+  const nodes = Array.from(run.facts.nodes, (_, index) => index + 1), from = oneOf(nodes);
+  return {from, to: isLink ? oneOf(nodes.filter(node => node !== from)) : 0};
+}
+
+/* Lists what is wrong with the cluster at the cursor. */
+function damage({cluster: {faults, cuts, nodes}}) {
+  const states = nodes.map(({process, member}) => process === 'runs' ? member : process);
+  return String([...faults.map(({words}) => words), ...cuts, ...states.map((state, index) => state && `n${index + 1} is ${state}`)].filter(Boolean));
+}
+
+for (const [name, scenario] of Object.entries(CLUSTERS))
+  test(`every fault that a click makes in ${name} is repaired by clicks on the same node or link`, async () => {
+    const healthy = await Clicker.open(withValue(scenario, ['seed'], Number(SEED))), unrepaired = [];
+    healthy.wait((4 + next()) * SECOND);
+    for (const isLink of [false, true])
+      for (let index = 0; ; index++) {
+        const user = healthy.copy(), target = randomTarget(user, isLink), fault = user.choices(target)[index];
+        if (!fault) break;
+        if (await user.choose(fault)) continue;
+        user.wait(oneOf([0, .01, 1, 3]) * SECOND);
+        for (let tries = 0; tries < 4; tries++) { // A destroyed etcd node is healed, removed, added and restarted.
+          const repair = user.choices(target).find(({repairs}) => repairs);
+          if (repair) await user.choose(repair);
+          user.wait(2 * SECOND);
+        }
+        user.wait(Infinity);
+        if (damage(user) !== damage(healthy)) unrepaired.push(`${damage(user)} after ${JSON.stringify(JSON.parse(user.scenario).timeline)}`);
+      }
+    assert.deepEqual(unrepaired, []);
+  });
+
+/* These clicks name no node, so they mean the same on every seed. */
+function pressButton(user) {
+  const healAll = user.choices({from: 1}).find(({label}) => label === 'heal all');
+  return healAll && next() < .2 ? user.choose(healAll) : user[oneOf(['crashLeader', 'crashLeader', 'start', 'start', 'write'])]();
+}
+
+function chooseInPanel(user) {
+  const choices = user.choices(randomTarget(user, next() < .3)), repairs = choices.filter(({repairs, label}) => repairs || label === 'heal all');
+  const choice = oneOf(repairs.length && next() < .5 ? repairs : choices);
+  return choice && user.choose(choice, oneOf([null, null, SECOND / 5, 3 * SECOND]));
+}
+
+/* A sweep exists to find what one seed does not show: an election may take longer there, which is a warning, or a named
+ * node may be the leader. Only such an effect may change the verdict, never an action that misses its target. */
+test('a scenario made by clicks sweeps to the verdict of its run, unless another seed harms the cluster', async () => {
+  const wrong = [];
+  for (let session = 0; session < SESSIONS; session++) {
+    const usesPanel = session % 2, gap = oneOf([.02, .3, 2]) * SECOND;
+    const user = await Clicker.open(withValue(oneOf([CLUSTERS.paper, CLUSTERS.paper, CLUSTERS.etcd]), ['seed'], 1 + Math.floor(next() * 20)));
+    for (let clicks = 2 + Math.floor(next() * 5); clicks--; user.wait(next() * gap))
+      await (usesPanel && next() < .6 ? chooseInPanel : pressButton)(user);
+    const run = native(user.scenario, 'run'), sweep = native(user.scenario, 'sweep', '--seeds', '1..20', '--jobs', '1');
+    const isSame = sweep.judgement.word === run.judgement.word;
+    const isUnlucky = sweep.judgement.word === 'WARN' && sweep.harms.every(({runs}) => runs < sweep.runs / 2);
+    const report = [...[run, sweep].map(({judgement: {word, reason}}) => `${word} ${reason}`), JSON.stringify(JSON.parse(user.scenario))].join(' | ');
+    if (process.env.VERBOSE && !isSame) console.log(report);
+    if (!isSame && (/matched no target|fault-not-fired/.test(JSON.stringify(sweep)) || !(usesPanel || isUnlucky))) wrong.push(report);
+  }
+  assert.deepEqual(wrong, []);
+});

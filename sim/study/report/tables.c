@@ -11,7 +11,7 @@
 void part_tiles(const struct report_page *report_page, struct doc *doc)
 {
     const struct card_side side = card_side_of_sweep(&report_page->study->sweep);
-    add_result_cards(&report_page->study->subject, &side, 1, doc);
+    add_result_cards(&report_page->study->subject, NULL, &side, 1, doc);
 }
 
 /* All that the terminal says of a result. */
@@ -73,7 +73,8 @@ static void add_sentence(const struct group *group, struct doc *doc)
 void part_times(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
-    DOC_SAY(doc, describe_longest_failover(study));
+    bool is_told_above = study->subject.kind == SUBJECT_METRIC && report_page->drawn;
+    DOC_SAY(doc, is_told_above ? "" : describe_longest_failover(study));
     add_result(study, RESULT_FAILOVER, doc);
     add_result(study, RESULT_CONVERGENCE, doc);
     add_outage_lines(study, doc);
@@ -99,6 +100,12 @@ void part_times(const struct report_page *report_page, struct doc *doc)
     doc_print(doc, "</div>\n<div class=\"beside\">\n");
     add_figures(report_page, PLACE_TIMES, doc);
     doc_print(doc, "</div>\n</div>\n");
+}
+
+void part_download(const struct report_page *report_page, struct doc *doc)
+{
+    (void)report_page;
+    web_csv_link(doc, "these figures, and those of every other metric,");
 }
 
 /* ---- terms ---- */
@@ -161,8 +168,8 @@ void part_terms(const struct report_page *report_page, struct doc *doc)
         if (!study->groups[i].partitions)
             add_terms(&grid, study, &study->groups[i], doc);
     doc_grid(doc, &grid);
-    DOC_SAY(doc, str("Terms with no winner, across all runs: %s.",
-                     sweep_failed_terms_text(&study->sweep)));
+    DOC_SAY(doc, IF(!report_page->drawn, "Terms with no winner, across all runs: %s.",
+                    sweep_failed_terms_text(&study->sweep)));
     DOC_SAY(doc,
             str("Elections that replaced a healthy leader: %s.", sweep_unplanned(&study->sweep)));
 }
