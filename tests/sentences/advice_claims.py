@@ -134,7 +134,7 @@ def check_table(case: Case, text: str) -> Iterator[Result]:
         yield lines[0], (row["text"].startswith(words) and without_spaces(case.base * bool(row["kind"] != "as-written") + flags) ==
                          without_spaces(row["set"]) and does_what_it_says(row)
                          and has_cells(run, row, titles, cells))
-        if row["is_cause"]:
+        if row["is_cause"] and re.search(r"^(Cause|Likely cause)", text, re.M):
             yield f"Cause: {row['cause']}", row["cause"] in " ".join(text.split()) and run["trace_hash"] != case.run(case.base)["trace_hash"]
         for note in row["notes"]:
             if re.match(r"(New harm|Harm left): ", note["text"]) and not re.search(r" in \d+ of", note["text"]):

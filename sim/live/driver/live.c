@@ -192,8 +192,8 @@ static void collect_machine_stalls(struct live *live)
 
 static bool is_action_event(const struct event *event)
 {
-    return event &&
-           (event->kind == EVENT_BEGIN || event->kind == EVENT_END || event->kind == EVENT_DEED);
+    return event && (event->kind == EVENT_BEGIN || event->kind == EVENT_END ||
+                     event->kind == EVENT_SKIPPED_END || event->kind == EVENT_DEED);
 }
 
 /* Advances the run by one scheduled event or one piece of process output, whichever is earlier.
