@@ -61,8 +61,9 @@ def explanation(case: Case, name: str, scenario: Json) -> Json:
 
 
 def helpful_advice(explained: Json) -> list[str]:
-    """Returns the text of each change without a warning, with node names replaced by NODE."""
-    return [re.sub(r"\b(host-)?[nbc]\d+\b", "NODE", one["text"]) for one in changes_without_warning(explained)]
+    """Returns the text of each change, with node names replaced by NODE."""
+    return [re.sub(r"\b(host-)?[nbc]\d+\b", "NODE", one["text"])
+            for one in (explained["reruns"] or {}).get("rows", []) if one["kind"] == "change"]
 
 
 def harms_on_fresh_seeds(case: Case, scenario: Json, sets: list[str], worst: Json,
