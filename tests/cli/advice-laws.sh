@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 at_full_speed || unset THOROUGH # The full size takes minutes even without the sanitizers.
 
-seeds=(4 5)
+seeds=(62 63)
 ! beyond_sample || seeds=(1 "$(few_or_all 20 200)")
 holds "a row's command reproduces it; an objective, other targets or a harmless fault remove no cure, and add no cause" \
     python3 -B tests/drawn/advice_laws.py "$program" "$folder/laws" "${seeds[@]}"

@@ -130,9 +130,9 @@ def other_targets_remove_no_fix(case: Case) -> Iterator[str]:
 def harmless_fault(case: Case, scenario: Json) -> Json:
     node = case.chance.choice(node_names(scenario))
     start = parse_ms(scenario["timeline"][0]["at"]) * case.chance.uniform(0.6, 1.2)
-    return {"id": "harmless", "at": ms(start), "optional": True} | case.chance.choice([
-        {"do": "clock-drift", "node": node, "ppm": 1, "for": "20s"}, {"do": "pause", "node": node, "for": "2ms"},
-        {"do": "delay", "from": node, "add": "100us", "for": "20s"}])
+    faults: list[Json] = [{"do": "clock-drift", "node": node, "ppm": 1, "for": "20s"}, {"do": "pause", "node": node, "for": "2ms"},
+                          {"do": "delay", "from": node, "add": "100us", "for": "20s"}]
+    return case.chance.choice(faults) | {"id": "harmless", "at": ms(start), "optional": True}
 
 
 @law("cure", "Raft", "Kafka")

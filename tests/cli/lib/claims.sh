@@ -108,7 +108,7 @@ rerun_rows() # Prints each row of explain's table of reruns on one line: its wor
     awk '/^RERUNS/ { on = 1; next } !on { next } /^  (The r|No other seed|None of)/ || !/^  / { exit }
         /^  [^ ]/ { if (row) print row " |" cells; row = substr($0, 3); cells = ""
                     if (at = index(row, "  ")) { cells = substr(row, at); row = substr(row, 1, at - 1) }; next }
-        row { row = row " " $0 } END { if (row) print row " |" cells }' "$folder/out" | tr -d '\\' | tr -s ' '
+        row { row = row " " $0 } END { if (row) print row " |" cells }' "$folder/out" | tr -d "\\\\" | tr -s ' '
 }
 has_all_words() # words ...: one line of the input has them all, in any case
 {
