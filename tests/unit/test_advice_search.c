@@ -58,10 +58,6 @@ static const struct claim tables[] = {
     {"no protection is given up without a harm",
      SECONDS(10) OPTIONS("'check_quorum': true, 'pre_vote': true") THEN(AT("5s", "isolate", "n1")),
      "!check_quorum=false"},
-    {"a longer timeout that keeps a stalled leader only hides the outage",
-     SECONDS(15) ETCD WRITER("5s") THEN(FOR("2s", "disk-stall", "n1", "4s"))
-         OBJECTIVE("outage.total_ms", "<= 10ms"),
-     "Lengthen the election timeout ... Only hides the outages"},
     {"a third site survives each zone",
      SECONDS(10) ZONES(3, "{'a': ['n1', 'n2'], 'b': ['n3']}") THEN(AT("5s", "crash", "zone:a")),
      "cluster.zones.a=['n1'] ... !Would not survive"},
@@ -179,6 +175,24 @@ TEST_EACH(a_setting_is_run_through_a_rolling_restart_and_a_crash, 0, countof(rou
         strs_add(&notes, row.notes[i].text);
     assert_says(routines[_i].change, strs_join(notes, " "), routines[_i].says);
     scenario_close(&changed);
+    advised_free(it);
+}
+END_TEST
+
+TEST(a_longer_timeout_that_keeps_a_slow_leader_only_hides_the_outage)
+{
+    static const struct fix_kind kind = {.does = "Lengthen the election timeout"};
+    struct advised *it = advised_run(SECONDS(15) ETCD WRITER("9s") THEN(
+        DO("2s", "disk-slow", "'node': 'all', 'fsync': '1200ms', 'for': '8s'")));
+    struct trial_variant before = {0};
+    struct advice advice = {.trials = {&it->scenario, goal_of(it->run), 1, .jobs = 1},
+                            .before = &before};
+    struct row row = {ROW_CHANGE, .fix.kind = &kind};
+    fix_set(&row.fix, "cluster.raft.election_ticks=50");
+    trials_run(&advice.trials, &before, 2);
+    trials_run(&advice.trials, &row.fix.variant, 2);
+    note_results(&advice, it->run, &row);
+    ck_assert(has_note(&row, NOTE_HIDES));
     advised_free(it);
 }
 END_TEST
