@@ -7,6 +7,8 @@
 #include "sim/base/object.h"
 #include "sim/show/comment.h"
 #include "sim/show/fault_words.h"
+#include "sim/show/setup.h"
+#include "sim/show/terminal/page.h"
 
 enum { VERDICT_LINES_MAX = 3, CHANGES_MAX = 5, WORDS_COLUMN = 11, LIST_INDENT = 4 };
 
@@ -118,13 +120,31 @@ static void add_objectives(const struct head *head, struct rows *rows)
     }
 }
 
-/* The reader has seen the first `shown` bytes of the reason. */
-static struct rows list_rows(const struct head *head, size_t shown, bool with_changes)
+/* A page has room for the settings. */
+static void add_what_ran(const struct head *head, enum doc_format format, struct rows *rows)
 {
+    const struct scenario *scenario = head->setup_of;
+    if (!scenario || format != DOC_HTML) {
+        ADD_ROW(rows, NULL, scenario ? scenario_subject(scenario, head->ran, format) : head->ran);
+        return;
+    }
+    const struct setup setup = describe_setup(scenario);
+    ADD_ROW(
+        rows, "system",
+        str("%s, simulated%s", describe_cluster(scenario), IF(*head->ran, " with %s", head->ran)));
+    ADD_ROW(rows, "settings", setup.settings);
+    ADD_ROW(rows, "network", setup.network);
+    ADD_ROW(rows, *setup.topics ? "topics" : "clients", JOIN("; ", setup.topics, setup.clients));
+}
+
+/* The reader has seen the first `shown` bytes of the reason. */
+static struct rows list_rows(const struct head *head, size_t shown, enum doc_format format)
+{
+    bool with_changes = format != DOC_MARKDOWN;
     struct rows rows = {0};
     const char *rest = head->judgement.reason + shown;
     ADD_ROW(&rows, "also", rest + strspn(rest, ";: "));
-    ADD_ROW(&rows, NULL, head->ran);
+    add_what_ran(head, format, &rows);
     if (head->faults_of)
         ADD_ROW(&rows, "faults", planned_faults_text(head->faults_of));
     const struct strs changes = strs_first(head->changes, CHANGES_MAX);
@@ -180,7 +200,7 @@ static void print_text_rows(struct rows rows, int indent, struct doc *doc)
 
 static void print_rows(const struct head *head, size_t shown, struct doc *doc)
 {
-    const struct rows rows = list_rows(head, shown, doc->format != DOC_MARKDOWN);
+    const struct rows rows = list_rows(head, shown, doc->format);
     if (doc->format == DOC_HTML) {
         print_html_rows(rows, doc);
     } else if (doc->format == DOC_MARKDOWN) { /* it can fold a long list, so it has all changes */
@@ -208,7 +228,7 @@ void head_print(const struct head *head, struct doc *doc)
 
 cJSON *head_to_json(const struct head *head)
 {
-    const struct rows rows = list_rows(head, verdict_length(head), true);
+    const struct rows rows = list_rows(head, verdict_length(head), DOC_HTML);
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < rows.count; i++)
         ADD_ITEM(list,

@@ -24,6 +24,7 @@ void findings_add_caveat(struct findings *list, const char *words);
 struct head {
     struct judgement judgement;
     const char *ran;                  /* the cluster and the seeds */
+    const struct scenario *setup_of;  /* if set, it is the cluster, and `ran` has only the seeds */
     const struct scenario *faults_of; /* NULL if the first screen lists the faults anyway */
     struct strs changes;              /* such as "election-timeout: 1000 ms → 2000 ms" */
     const char *changes_title;        /* of their list in Markdown */

@@ -236,7 +236,7 @@ static const char *mean_terms(const struct results *results)
 }
 
 /* Returns what follows the number of terms: their rate, the failed terms, the leader changes and
- * the worst run. */
+ * the most terms of a run. */
 static const char *term_churn_details(const struct results *results)
 {
     struct value rate = results->terms_per_minute;
@@ -245,7 +245,7 @@ static const char *term_churn_details(const struct results *results)
                IF(rate.known && !results->topics, " (%s per minute)", mean_text(rate.number)),
                IF(failed > 0, ", %s with no winner", mean_text(failed)),
                mean_per_run(results, results->raft.changes.total, "leader change"),
-               IF(differs_by_run(results, results->terms), "; worst run: %s %ss",
+               IF(differs_by_run(results, results->terms), "; at most %s %ss",
                   str_count(results->terms.most), term_word(results)));
 }
 

@@ -38,9 +38,10 @@ struct symptoms {
 
 /* Lists all symptoms. Waits that are no outages are omitted, unless the set `wanted` has waits. */
 struct symptoms symptoms_of_run(const struct run *run, uint32_t wanted);
-/* Merges the symptoms of a kind that overlap. Omits the kinds that have only routine symptoms,
- * unless they are in the set `wanted`. */
-struct symptoms symptoms_to_draw(const struct run *run, uint32_t wanted);
+/* Merges the symptoms of a kind that overlap, and outages at most `gap_ns` apart, which would look
+ * like one. Omits the kinds that have only routine symptoms, unless they are in the set `wanted`.
+ */
+struct symptoms symptoms_to_draw(const struct run *run, uint32_t wanted, uint64_t gap_ns);
 const char *symptom_row_name(enum symptom_kind kind);
 /* Describes several symptoms of one kind: "208 acknowledged records lost". */
 const char *symptom_count_text(const struct run *run, enum symptom_kind kind, uint64_t count);

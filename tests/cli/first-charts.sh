@@ -44,7 +44,7 @@ expect "a study misses its second objective" 1 "$program" report "$folder/crash.
 read_page study
 holds "and opens with that objective" first_chart_is "failover_ms <= 500ms"
 holds "whose bars name the parameter" grep -q 'network loss = 5%' "$folder"/study/*-objective-2.dat
-tells "the head says which row it describes" "10 seeds per row. With network loss = 0:"
+tells "the head says which row it describes" "10 seeds per row; these lines describe the row with network loss = 0"
 
 expect "a study's rows differ in nothing that matters" 1 "$program" report "$folder/crash.json" --runs 4 --matrix duration=30s,31s \
     --set 'clients[0].timeout=200ms' --objective 'client.failed_share<=0.1%' --objective 'leader_changes<=0' --out "$folder/same"

@@ -32,9 +32,9 @@ holds "  and as it is now" marks baseline-1 "now p90 $(named ' to [0-9.]+ m?s' |
 
 expect "a sweep of partitions passes" 0 "$program" sweep scenarios/kraft-broker-crash.json --runs 2
 holds "  and lists only the parts of the total above it" \
-    test "$(grep -oE '^  (detect|elect|publish|then until a write|TOTAL|TOTAL until an ack) +[0-9]' "$folder/out" |
+    test "$(grep -oE '^  (detect|elect|publish to all|then until a write|TOTAL|TOTAL until an ack) +[0-9]' "$folder/out" |
         sed -E 's/^ +//; s/ +[0-9]$//' | paste -sd,)" = \
-    'detect,elect,publish,TOTAL,then until a write,TOTAL until an ack'
+    'detect,elect,TOTAL,publish to all,then until a write,TOTAL until an ack'
 
 plan quorum '{"duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
  "timeline": [{"at": "4s", "do": "crash", "node": "majority", "for": "10s"}]}'

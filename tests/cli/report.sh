@@ -60,9 +60,9 @@ holds "which a browser can read without a network" sound one
 holds "the runs with the longest outages are drawn, and linked" linked one
 holds "it begins with the verdict" has one "<strong>PASS</strong> <span>every check passed, and no harm was found in 600 runs"
 holds "above a line that names the cluster" \
-    sh -c "grep '<dt>ran<' '$folder/one/index.html' | grep -qF '5 nodes, preset etcd-3.5'"
+    sh -c "grep '<dt>system<' '$folder/one/index.html' | grep -qF 'etcd 3.5, 5 nodes'"
 holds "the chart of terms says why it highlights a run" grep -q 'longest outage, seed [0-9]' "$folder/one/terms.svg"
-holds "and no chart calls it the worst, as the text calls the run with the most terms" \
+holds "and no chart calls it the worst, since no run decided the verdict" \
     sh -c "! grep -i 'worst run' '$folder'/one/*.svg"
 holds "and tells how to make it again" has one "report scenarios/leader-crash.json --seeds 1..600<"
 report $plan --seeds 1..600 --jobs 3 --out "$folder/three"

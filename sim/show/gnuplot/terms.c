@@ -33,7 +33,7 @@ static const struct term {
     {TERMS_PHASES, FOR_ALL, "detect, prevote, vote, commit",
      "The phases of a Raft failover: noticing that the leader is gone, asking whether an election "
      "could succeed, the election, and the new leader's first commit."},
-    {TERMS_PHASES, FOR_TOPICS, "detect, elect, publish",
+    {TERMS_PHASES, FOR_TOPICS, "detect, elect, take over",
      "The phases of a partition's failover: noticing that its leader is gone, choosing another, "
      "and telling that broker."},
     {TERMS_TIMEOUTS, FOR_ALL, "needless election", "An election that replaces a healthy leader."},

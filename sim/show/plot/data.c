@@ -240,7 +240,8 @@ void plot_open(struct plot *plot, const struct report *report)
     size_t count = report->run->cluster->deed_count;
     *plot = (struct plot){.report = report, .focus = run_focus(report->run)};
     plot->limit = limit_of_focus(report->run, &plot->focus);
-    plot->symptoms = symptoms_to_draw(report->run, plot->focus.kinds);
+    uint64_t pixel_ns = report->run->simulated_ns / (PLOT_RIGHT - PLOT_LEFT);
+    plot->symptoms = symptoms_to_draw(report->run, plot->focus.kinds, 2 * pixel_ns);
     choose_lanes(plot);
     read_gauges(plot);
     plot->led = compute_led_partitions(report->run, report->strip, LED_LANES_MAX);

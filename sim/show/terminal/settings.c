@@ -6,6 +6,7 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/usual_client.h"
 #include "sim/show/amounts.h"
+#include "sim/show/setup.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
@@ -127,7 +128,7 @@ static const char *elector_words(const struct scenario *scenario)
                IF(elector->build, " (build %08" PRIx64 ")", elector->build >> 32));
 }
 
-static const char *topic_settings(const struct scenario *scenario)
+static const char *topics_text(const struct scenario *scenario)
 {
     enum { NAMED_MAX = 3 };
     uint32_t count = scenario->layout.topic_count;
@@ -137,9 +138,15 @@ static const char *topic_settings(const struct scenario *scenario)
                  str("%s (%u partition%s, RF %u, min ISR %u)", scenario->topic_names[i],
                      scenario->topics[i].count, IF(scenario->topics[i].count != 1, "s"),
                      scenario->topics[i].replication_factor, scenario->topics[i].min_insync));
-    return IF(count, "%s, topics %s%s", elector_words(scenario), strs_join(topics, ", "),
-              IF(count > NAMED_MAX, " and %u more (%u partitions in total)", count - NAMED_MAX,
-                 scenario->layout.partition_count));
+    return str("%s%s", strs_join(topics, ", "),
+               IF(count > NAMED_MAX, " and %u more (%u partitions in total)", count - NAMED_MAX,
+                  scenario->layout.partition_count));
+}
+
+static const char *topic_settings(const struct scenario *scenario)
+{
+    return IF(scenario->layout.topic_count, "%s, topics %s", elector_words(scenario),
+              topics_text(scenario));
 }
 
 static const char *usual_clients_text(const struct scenario *scenario)
@@ -153,19 +160,17 @@ static const char *usual_clients_text(const struct scenario *scenario)
                usual_client_of(scenario->preset)->name);
 }
 
-const char *settings_words(const struct scenario *scenario)
+static const char *implementation_text(const struct scenario *scenario)
 {
-    uint32_t voters = raft_set_count(&scenario->members.voters);
-    const char *nodes = str("%s%s", str_counted(scenario->node_count, "node"),
-                            IF(voters != scenario->node_count, " (%u voting)", voters));
     /* A library can replace the scenario's timers, so only the build that ran could tell them. */
     bool is_unknown = scenario->nodes[1].backend.build && scenario->user_code != USER_CODE_AS_RUN;
-    const char *cluster = is_unknown
-                              ? str("%s, your library", nodes)
-                              : JOIN(", ", nodes, raft_settings(scenario), libraries(scenario));
-    struct strs parts = STRS(JOIN("; ", cluster, network_settings(scenario),
-                                  str("fsync %s", distribution_words(&scenario->fsync)),
-                                  usual_clients_text(scenario), topic_settings(scenario)));
+    return is_unknown ? "your library" : JOIN(", ", raft_settings(scenario), libraries(scenario));
+}
+
+/* Names the files that measurements and settings were read from. */
+static const char *sources_text(const struct scenario *scenario)
+{
+    struct strs parts = {0};
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
         strs_add(&parts, IF(one->file, "%s from %s (%s)", one->what, one->file,
@@ -173,6 +178,19 @@ const char *settings_words(const struct scenario *scenario)
     }
     strs_add(&parts, IF(scenario->deployed, "settings from %s", scenario->deployed));
     return strs_join(parts, ", ");
+}
+
+const char *settings_words(const struct scenario *scenario)
+{
+    uint32_t voters = raft_set_count(&scenario->members.voters);
+    const char *nodes = str("%s%s", str_counted(scenario->node_count, "node"),
+                            IF(voters != scenario->node_count, " (%u voting)", voters));
+    return JOIN(", ",
+                JOIN("; ", JOIN(", ", nodes, implementation_text(scenario)),
+                     network_settings(scenario),
+                     str("fsync %s", distribution_words(&scenario->fsync)),
+                     usual_clients_text(scenario), topic_settings(scenario)),
+                sources_text(scenario));
 }
 
 static const char *network_loss_text(const struct scenario *scenario)
@@ -216,8 +234,7 @@ static const char *unclean_topics_text(const struct scenario *scenario)
     return IF(names.count, "unclean elections for %s", strs_and(strs_first(names, 3)));
 }
 
-/* The settings that most often explain a failure, and that settings_words leaves out. */
-static const char *telling_settings(const struct scenario *scenario)
+static const char *client_settings(const struct scenario *scenario)
 {
     static const char *const acks[] = {[ACKS_NONE] = "0", [ACKS_LEADER] = "1", [ACKS_ALL] = "all"};
     struct strs producers = {0}, clients = {0};
@@ -230,12 +247,36 @@ static const char *telling_settings(const struct scenario *scenario)
                  "a timeout of %s", rounded_time(client->timeout_ns));
         strs_add_once(&clients, one);
     }
+    return JOIN("; ", IF(producers.count, "producers with %s", strs_join(producers, ", or ")),
+                IF(clients.count, "clients with %s", strs_join(clients, ", or ")));
+}
+
+/* The settings that most often explain a failure, and that settings_words leaves out. */
+static const char *telling_settings(const struct scenario *scenario)
+{
     return JOIN("; ", IF(!usual_node(scenario)->options.pre_vote, "no pre-vote"),
                 unclean_topics_text(scenario),
                 IF(scenario->elector, "elector timeout %s",
                    rounded_time(scenario->elector_options.timeout_ns)),
-                IF(producers.count, "producers with %s", strs_join(producers, ", or ")),
-                IF(clients.count, "clients with %s", strs_join(clients, ", or ")));
+                client_settings(scenario));
+}
+
+struct setup describe_setup(const struct scenario *scenario)
+{
+    const struct elector_rules *elector = scenario->elector;
+    bool is_usual = elector && !elector->build && scenario->preset &&
+                    starts_with(scenario->preset, elector->name);
+    return (struct setup){
+        .settings = JOIN(
+            "; ", implementation_text(scenario),
+            IF(!usual_node(scenario)->options.pre_vote, "no pre-vote"),
+            elector && !is_usual ? elector_words(scenario) : "",
+            IF(elector, "broker timeout %s", rounded_time(scenario->elector_options.timeout_ns)),
+            sources_text(scenario)),
+        .network =
+            str("%s; fsync %s", network_settings(scenario), distribution_words(&scenario->fsync)),
+        .topics = JOIN("; ", topics_text(scenario), unclean_topics_text(scenario)),
+        .clients = JOIN("; ", usual_clients_text(scenario), client_settings(scenario))};
 }
 
 const char *scenario_subject(const struct scenario *scenario, const char *seeds,

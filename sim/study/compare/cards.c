@@ -4,6 +4,7 @@
 
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
+#include "sim/show/setup.h"
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/sweep/page.h"
 
@@ -198,6 +199,9 @@ void add_result_cards(const struct subject *subject, const struct web_tile *quot
     if (wait.is_caution)
         wait.numbers[0].label =
             str("%s; at worst much longer than any failover", wait.numbers[0].label);
+    for (uint32_t side = 0; side < count && sides[side].sweep; side++)
+        wait.numbers[side].label = JOIN("; ", wait.numbers[side].label,
+                                        describe_early_client_stop(sides[side].sweep->scenario));
     if (have_same_figures(&cards[RESULT_CONVERGENCE], &cards[RESULT_FAILOVER], count)) {
         cards[RESULT_CONVERGENCE].title = NULL;
         cards[RESULT_FAILOVER].title = "Failover and convergence";

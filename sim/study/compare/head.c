@@ -1,8 +1,11 @@
 /* Fills the head of a comparison of two scenarios. */
+#include <string.h>
+
 #include "sim/base/interrupt.h"
 #include "sim/scenario/edits.h"
-#include "sim/show/terminal/page.h"
+#include "sim/show/head.h"
 #include "sim/study/compare/report.h"
+#include "sim/study/compare/side_runs.h"
 
 /* The reason has both values of an objective that only one side meets. */
 static struct objective_rows without_flipped(struct objective_rows rows,
@@ -67,24 +70,44 @@ const char *compare_decision_hint(const struct compare_report *report, uint32_t 
                   : "This is a trade-off. Add an --objective for what must not get worse.";
 }
 
+#define NO_CHANGE "No setting that raftsim simulates has changed"
+
+/* A page has no tables of changes for identical runs, so its verdict says why they are. */
+static void explain_identical_runs(const struct compare_report *report, struct head *head)
+{
+    const struct variant *b = &report->variants[1];
+    struct strs repeated = {0};
+    for (uint32_t i = report->both; i < b->settings.count; i++)
+        strs_add(&repeated, IF(starts_with(b->items[i], "cluster.raft."), "%s", b->items[i]));
+    const char *why = head->changes.count ? "The change has no effect in this scenario."
+                      : repeated.count
+                          ? str("B changes nothing: A already has %s.", strs_and(repeated))
+                          : NO_CHANGE ".";
+    head->judgement.reason = str("%s %s", why, head->judgement.reason);
+    head->judgement.deciding_length += head->judgement.deciding_length ? strlen(why) + 1 : 0;
+}
+
 void compare_print_head(const struct compare_report *report, struct doc *doc)
 {
     const struct variant *a = &report->variants[0], *b = &report->variants[1];
     bool is_finished = !interrupt_signal() && !report->runs->lost;
     enum verdict stated = is_finished ? compare_worst_run(report->runs) : VERDICT_PASS;
-    struct head head = {
-        .judgement = compare_judgement(report),
-        .ran = scenario_subject(&a->scenario, str_counted(report->runs->done, "seed"), doc->format),
-        .faults_of = &a->scenario,
-        .changes = describe_scenario_changes(&a->scenario, &b->scenario, &b->settings),
-        .changes_title = "Changed from A to B"};
+    struct head head = {.judgement = compare_judgement(report),
+                        .ran = str_counted(report->runs->done, "seed"),
+                        .setup_of = &a->scenario,
+                        .faults_of = &a->scenario,
+                        .changes =
+                            describe_scenario_changes(&a->scenario, &b->scenario, &b->settings),
+                        .changes_title = "Changed from A to B"};
     head.objectives = objectives_of_sides(report);
     if (is_finished && stated == VERDICT_PASS && b->change.reason == REASON_OBJECTIVE)
         head.objectives = without_flipped(head.objectives, &b->change);
     if (is_finished && head.judgement.word == JUDGED_UNDECIDED)
         head.decision = compare_decision_hint(report, 1);
-    if (!head.changes.count)
-        findings_add_caveat(&head.findings, "No setting that raftsim simulates has changed.");
+    if (doc->format == DOC_HTML && compare_runs_are_identical(report))
+        explain_identical_runs(report, &head);
+    else if (!head.changes.count)
+        findings_add_caveat(&head.findings, NO_CHANGE ".");
     if (is_finished && stated == VERDICT_PASS)
         head.command = compare_next_command(report, 1);
     else /* each kind of failed run gets its command below */

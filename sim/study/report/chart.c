@@ -227,3 +227,9 @@ void curves_close(struct curves *curves)
     for (uint32_t i = 0; i < curves->count; i++)
         free(curves->samples[i].items);
 }
+
+const char *compared_axis_label(const struct study *study)
+{
+    bool is_by_wait = study->compared && strcmp(study->compared, RESULTS_WAIT) == 0;
+    return is_by_wait ? "client wait" : "time without a working leader";
+}

@@ -99,6 +99,7 @@ struct curves {
 };
 void curves_open(struct curves *curves, const struct study *study);
 void curves_close(struct curves *curves);
+const char *compared_axis_label(const struct study *study);
 
 /* ---- scatter.c: a dot for each run ---- */
 

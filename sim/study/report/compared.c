@@ -1,10 +1,13 @@
 /* The runs of other stores beside those of this one. */
+#include <string.h>
+
+#include "sim/show/tally.h"
 #include "sim/study/report/parts.h"
 
 static void add_source(const struct study *study, const struct source *source,
                        const struct doc *doc, struct grid *grid)
 {
-    enum { TOLD = 3 }; /* p50, p90, p99 */
+    enum { TOLD = 2 }; /* p50, p90 */
     const struct sweep *sweep = source == &study->own ? &study->sweep : &source->sweep;
     const struct summary *summary = sweep_find(sweep, study->compared);
     must(summary != NULL);
@@ -14,6 +17,12 @@ static void add_source(const struct study *study, const struct source *source,
     GRID_ROW(grid, JOIN(": ", source->name, unsafe), str_count(summary->count + summary->unended));
     for (size_t i = 0; i < TOLD; i++)
         grid_add_cell(grid, sweep_grid_cell(sweep_quantile(summary, i), doc));
+    const struct results *results = &sweep->results;
+    grid_add_cell(grid, sweep_grid_cell(sweep_max(summary), doc));
+    GRID_CELL(grid, results_main_failover(results)
+                        ? result_time_text(results_longest_failover(results))
+                        : "none");
+    GRID_CELL(grid, result_time_text(results->waits.longest));
     GRID_CELL(grid, source == &study->own
                         ? "this scenario"
                         : plan_difference(&study->own.scenario, &source->scenario));
@@ -27,12 +36,16 @@ void part_compared(const struct report_page *report_page, struct doc *doc)
     const struct study *study = report_page->study;
     if (!study->compared)
         return;
+    bool is_by_wait = strcmp(study->compared, RESULTS_WAIT) == 0;
     struct grid grid = {.caption = str("Compared: %s", study->compared_words),
-                        .columns = {{.title = "ms"},
+                        .columns = {{.title = ""},
                                     {"n", .right = true},
-                                    {"p50", .right = true},
-                                    {"p90", .right = true},
-                                    {"p99", .right = true},
+                                    {"p50 (ms)", .right = true},
+                                    {"p90 (ms)", .right = true},
+                                    {"max (ms)", .right = true},
+                                    {"longest failover", .right = true},
+                                    {"longest wait", .right = true,
+                                     .hidden = is_by_wait || !study->sweep.results.waits.count},
                                     {.title = "settings that differ"},
                                     {.title = "harms"}}};
     add_source(study, &study->own, doc, &grid);

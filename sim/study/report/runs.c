@@ -84,6 +84,8 @@ static void list_timelines(const struct report_page *report_page, struct doc *do
         for (uint32_t k = 0; k < study->sweep.worst_count; k++)
             if (study->sweep.worst[k].seed == study->kept[i])
                 add_outage_length(&study->sweep.worst[k], doc);
+        doc_print(doc, "%s",
+                  IF(study->kept[i] == study->worst_seed, " (the %s)", study->worst_name));
         doc_print(doc, "</li>\n");
     }
     doc_print(doc, "</ul>\n");

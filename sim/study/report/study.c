@@ -113,6 +113,13 @@ bool study_compare(struct study *study, struct error *error)
     /* report_write finds a store that has failed. */
     for (struct source *other = study->others; other < study->others + study->other_count; other++)
         sweep_read(&other->sweep, &other->columns, other->store, &other->range);
+    /* A fault that costs no leader shows only in the clients' wait. */
+    const struct results *results = &study->sweep.results;
+    study->compared = RESULTS_WAIT;
+    study->compared_words = "longest client wait of each run";
+    if (strcmp(group->name, COLD_START_GROUP) == 0 && results->waits.count && !without(study) &&
+        !is_about_cold_start(&(struct subject){0}, results, &study->own.scenario))
+        return true;
     study->compared = group->total->name;
     study->compared_words = group->words;
     if (!without(study))

@@ -54,7 +54,8 @@ struct head suite_case_head(const struct suite *suite, const struct suite_case *
                         .findings = case_findings(one),
                         .indented = true};
     if (!one->refusal && !one->swarm && (suite->count == 1 || one->kind < SUITE_AS_EXPECTED)) {
-        head.ran = scenario_subject(&one->scenario, "", format);
+        head.ran = format == DOC_HTML && one->seeds ? str_counted(one->results.runs, "seed") : "";
+        head.setup_of = &one->scenario;
         head.faults_of = fails_standard_faults(one) ? NULL : &one->scenario;
     }
     /* A terminal lists the other failures right below. */

@@ -44,7 +44,8 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc)
     const struct sweep *sweep = report->sweep;
     const struct sweep_grounds grounds = sweep_grounds(sweep);
     struct head head = {.judgement = sweep_judgement(report),
-                        .ran = scenario_subject(sweep->scenario, seeds_text(report), doc->format),
+                        .ran = seeds_text(report),
+                        .setup_of = sweep->scenario,
                         .faults_of = sweep->scenario};
     if (sweep_status_of_runs(sweep) != verdict_status(VERDICT_PASS))
         head.findings = sweep_describe_harms(sweep, harms_beside_failure(sweep, grounds.group));

@@ -63,13 +63,13 @@ static bool has_last_quantile(const struct summary *summary)
     return sweep_quantile(summary, QUANTILES - 1).at.known;
 }
 
-/* In text intervals cost a line, so only a total has them. */
+/* Intervals cost a line, so in text and on a page only a total has them. */
 static void add_quantiles(struct grid *grid, const struct summary *summary, bool total,
                           const struct doc *doc)
 {
     for (size_t i = 0; i < QUANTILES; i++) {
         struct estimate estimate = sweep_quantile(summary, i);
-        estimate.bounded &= total || doc->format != DOC_TEXT;
+        estimate.bounded &= total || (doc->format != DOC_TEXT && doc->format != DOC_HTML);
         grid_add_cell(grid, sweep_grid_cell(estimate, doc));
     }
     grid_add_cell(grid, sweep_grid_cell(sweep_max(summary), doc));
@@ -179,7 +179,7 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
                         bool brief, struct doc *doc)
 {
     /* The phases of the cluster and of partitions: a group has only its own. The rows above TOTAL
-     * add up to it, and those below end later. */
+     * are parts of it. Those below can end later, and a page leaves them out. */
     static const struct group_row rows[] = {
         {"no quorum", "no_quorum_ms"},
         {"detect", "detect_ms"},
@@ -187,8 +187,8 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
         {"vote", "vote_ms"},
         {"commit", "commit_ms"},
         {"elect", "elect_ms"},
-        {"publish", "publish_ms"},
         {"TOTAL", "total_ms"},
+        {"publish to all", "publish_ms"},
         {"then until a write", "produce_ms"},
         {"TOTAL until an ack", "acked_ms"},
     };
@@ -196,10 +196,11 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
     bool means = doc->format != DOC_TEXT; /* text has them in a line below the table */
     struct grid grid = quantiles_grid(means ? "mean" : "min");
     bool has_tail = false;
-    grid.caption = str(
-        "%s, n = %s%s%s%s", caption, str_count(total->count + total->unended),
-        IF(total->unended, " (%s unfinished, ranked slowest)", str_count(total->unended)),
-        other_count_text(sweep, total), IF(total->ref.one_cause, " (failovers with this cause)"));
+    grid.caption =
+        str("%s, n = %s%s%s%s", caption, str_count(total->count + total->unended),
+            IF(total->unended, " (%s unfinished, ranked slowest)", str_count(total->unended)),
+            other_count_text(sweep, total),
+            IF(total->ref.one_cause && doc->format != DOC_HTML, " (failovers with this cause)"));
     for (size_t i = find_phase(sweep, group, PHASE_NO_QUORUM) ? 0 : 1; i < countof(rows); i++) {
         const struct summary *summary = sweep_phase(sweep, group, rows[i].metric);
         if (!summary ||
@@ -210,8 +211,13 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
         grid_add_cell(&grid, sweep_grid_cell(first, doc));
         add_quantiles(&grid, summary, summary == total && !brief, doc);
         has_tail |= has_last_quantile(summary);
+        if (summary == total && doc->format == DOC_HTML)
+            break;
     }
     hide_empty_tail(&grid, has_tail, doc);
+    /* With fewer samples, p99 repeats the maximum. */
+    grid.columns[QUANTILES].hidden =
+        doc->format == DOC_HTML && total->count + total->unended < RESULT_P99_SAMPLES;
     doc_grid(doc, &grid);
 }
 

@@ -267,7 +267,7 @@ def expected_phrases(found, runs):
     failed = churn["failed_terms"]["mean"]
     yield f", {format_mean(failed)} with no winner" * (failed > 0) + f"; {format_mean(churn['leader_changes']['mean'])} leader change"
     if churn["terms"]["max"] > churn["terms"]["mean"]:
-        yield f"worst run: {churn['terms']['max']} {term}s (seed {churn['terms']['max_seed']})"
+        yield f"at most {churn['terms']['max']} {term}s (seed {churn['terms']['max_seed']})"
     yield "Failover " + (per_run or "partitions (" * topics)
     for subject, leaders in [(raft, found)] + [("partitions: ", lead)] * topics:
         for cause, t in leaders["failover"]["causes"].items():

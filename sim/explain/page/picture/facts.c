@@ -305,7 +305,7 @@ static void add_focus_json(const struct page_source *source, cJSON *tree)
 /* Adds the rows of "symptoms". Leaders' outages need no row: they are in "outages". */
 static void add_symptoms_json(const struct page_source *source, cJSON *tree)
 {
-    struct symptoms all = symptoms_to_draw(source->report->run, source->focus.kinds);
+    struct symptoms all = symptoms_to_draw(source->report->run, source->focus.kinds, 0);
     cJSON *rows = cJSON_AddArrayToObject(tree, "symptoms"), *shapes = NULL;
     for (size_t i = 0; i < all.count; i++) {
         const struct symptom *one = &all.items[i];

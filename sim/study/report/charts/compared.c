@@ -19,7 +19,7 @@ static void fill(const struct study *study, struct diagram *diagram)
     if (curves.count) {
         text_add(&diagram->title, "Compared: %s", study->compared_words);
         chart_note(study, diagram);
-        diagram->x = time_axis("time without a working leader", least, usual, most);
+        diagram->x = time_axis(compared_axis_label(study), least, usual, most);
         diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 103};
     }
     curves_close(&curves);

@@ -10,7 +10,7 @@ static void fill(const struct study *study, struct diagram *diagram)
     curves_open(&curves, study);
     text_add(&diagram->title, "Compared: the slowest cases");
     chart_note(study, diagram);
-    diagram->x = (struct axis){.label = "time without a working leader", .time = true};
+    diagram->x = (struct axis){.label = compared_axis_label(study), .time = true};
     tail_axis(&diagram->y);
     for (uint32_t i = 0; i < curves.count && i < MOST; i++) {
         if (curves.samples[i].count < FEWEST)

@@ -107,7 +107,7 @@ static struct chart_words describe_curves(const struct latency *latency, const s
         strs_add(&ranges, str("%s: %s", other->name, sample_range_text(&other->samples, x)));
         strs_add(&captions, str("The curve \"%s\" shows %s.", other->name,
                                 other->metric ? "the longest wait in each run"
-                                              : "all outages with one cause"));
+                                              : "only the failovers of that kind"));
     }
     strs_add(&captions, IF(ranges.count > 1, "A mark has the colour of its curve."));
     return (struct chart_words){strs_join(captions, " "),

@@ -119,7 +119,7 @@ static struct chart_words fill(const struct study *study, struct diagram *diagra
     return (struct chart_words){
         "The detect phase lasts until the first campaign, and the vote phase includes failed "
         "terms. The phase that grows towards the right explains the slow cases.",
-        study->omits_cold_start ? "" : NULL};
+        study->omits_cold_start || count <= 2 ? "" : NULL}; /* two bars show no trend */
 }
 
 const struct chart chart_phases = {

@@ -1,0 +1,54 @@
+# Tests that the pages of report, compare and test can be read by someone who has never seen raftsim.
+. tests/cli/lib/claims.sh
+
+# Writes a page, and leaves its text and that of its charts in out. Arguments: folder, command ...
+page()
+{
+    "$program" "${@:2}" --jobs 1 --out "$folder/$1" >/dev/null 2>&1
+    python3 - "$folder/$1/index.html" >"$folder/out" <<'END'
+import html, re, sys
+page = re.sub(r"(?s)<(style|script).*?</\1>", "", open(sys.argv[1]).read())
+print(html.unescape(re.sub("<[^>]*>", " ", page)).replace("\xa0", " ").replace("\xad", ""))
+END
+}
+phases_add_up()
+{
+    unwrapped | python3 -c '
+import re, sys
+sentence = re.findall(r"took (.*?) for the new leader to take over", sys.stdin.read())[0]
+total, *parts = [float(n) * {"us": 1e-3, "ms": 1, "s": 1e3}[unit] for n, unit in re.findall(r"([\d.]+) (us|ms|s)\b", sentence)]
+assert len(parts) == 3 and abs(sum(parts) - total) < total / 100'
+}
+
+page unclean report scenarios/unclean-election.json --runs 3
+tells "a report names the real system" "system Kafka 4.0, 3 nodes, simulated with seeds 1..3"
+holds "the phases of a partition's failover add up to it" phases_add_up
+tells "a wait says that the producer stopped before the outage" "sending stops at 34 s, so this leaves out the crash at 35 s"
+tells "the failovers are a table by cause" "n p50 longest Partition failover after the leader's broker crashed 3"
+for words in "until an ack" "publish" "worst run:" "data.lost" "per day" "under-replicated 4"; do
+    holds "  and the page does not say '$words'" lacks "$words"
+done
+
+plan loss '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "keeper"}},
+ "clients": [{"propose": {"every": "200ms", "from": "5s"}}],
+ "timeline": [{"at": "6s", "do": "loss", "probability": 0.02, "for": "3s"}]}'
+"$program" sweep "$folder/loss.json" --set cluster.nodes=5 --runs 3 --jobs 1 --store "$folder/five.db" >/dev/null
+page with report "$folder/loss.json" --with "$folder/five.db" --runs 3
+tells "--with compares the clients' wait if the fault costs no leader" "Compared: longest client wait" "ClickHouse Keeper"
+holds "  whose clients do not stop early" lacks "sending stops"
+
+page same compare scenarios/reported/each-leader-blocks.json --set cluster.raft.pre_vote=true --runs 2
+tells "a comparison says first that B changes nothing" "SAME B changes nothing: A already has cluster.raft.pre_vote=true."
+holds "  and has no tables of changes" lacks "What changed"
+holds "  a bar of several outages says so" grep -q "the longest of [0-9]* in a row" "$folder"/same/*.gp
+
+plan handover '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
+ "timeline": [{"at": "4s", "do": "transfer", "to": "follower"}]}'
+page handover compare "$folder/handover.json" --set network.rtt=80ms --runs 8
+holds "a planned handover is no deposed leader" lacks "deposed"
+holds "  a table of changes has no metric key as its title" eval '! says_like "Change in [^ ]*_ms"'
+holds "  and lists nothing that never happened" lacks "safety broken"
+
+page suite test "$folder/loss.json" "$folder/handover.json"
+tells "a test says what each scenario simulates" "What was tested" "ClickHouse Keeper, 3 nodes loss"
+holds "  and links a run of each" test "$(grep -o 'href="runs/[^"]*"' "$folder/suite/index.html" | sort -u | wc -l)" = 2
