@@ -176,6 +176,7 @@ int check_output_folder(struct out_folder *folder, const struct folder_flag *fla
     struct error error;
     if (!folder->path)
         return STATUS_HELD;
+    paths_add(&folder->reserved, flag->flags[-1]); /* raftsim itself */
     for (char **word = flag->flags; *word; word++)
         (word < flag->operands ? add_input_files_of_flag
                                : add_input_files_of_operand)(&folder->reserved, *word);

@@ -116,5 +116,8 @@ beyond_sample && expect "a starter has enough seeds to judge a p99" 0 "$program"
     --objective 'failover_ms.p99<=6s'
 expect "three runs decide its own objectives" 0 "$program" sweep "$folder/zone.json" --runs 3
 holds "starters limit waits by an objective where the timeouts give one" jq -es 'all(.[];
-    .objectives["client.wait_ms"] | test("^<= [0-9]+[sm]$"))' "$folder"/faults/{kubeadm,nomad,kraft}-{partition,loss,zone,rolling-restart}.json
+    .objectives["client.wait_ms"] | test("^<= [0-9]+[sm]$"))' "$folder"/faults/{kubeadm,nomad}-{partition,zone}.json \
+    "$folder"/faults/{kubeadm,nomad,kraft}-{loss,rolling-restart}.json
+holds "a starter does not call it acceptable that Kafka's clients wait for their timeout" jq -es 'all(.[];
+    .objectives | keys == ["failover_ms"])' "$folder"/faults/kraft-{partition,zone}.json
 holds "and no time by a check" jq -es 'all(.[]; .expect + .sweep.expect == null)' "$folder"/faults/*.json

@@ -2,16 +2,18 @@
 . tests/cli/lib/claims.sh
 
 crash=scenarios/leader-crash.json
-write() { "$program" "${@:2}" --jobs 1 --out "$folder/$1"; } # folder, command ...
+write() { "$(realpath "$program")" "${@:2}" --jobs 1 --out "$folder/$1"; } # folder, command ...
 agrees() { python3 -B tests/cli/lib/page_tables.py "$1" "$folder/$2"; } # kind of check, folder
 has() { grep -qF -- "$2" "$folder/$1"; }                               # file, words
 has_not() { [ -s "$folder/$1" ] && ! has "$@"; }
 first_chart_is() { grep -m1 -o 'href="\./[^"]*svg"' "$folder/$1/index.html" | grep -qF -- "$2"; }
+hides_paths() { ! grep -qrF --include='*.html' --include='*.svg' -e "$folder/" -e "$(realpath "$program")" "$folder/$1"; }
 # Arguments: kind of check, folder.
 check_page()
 {
     holds "  its tables agree with its CSV and with the runs that it links" agrees "$1" "$2"
     holds "  a copy of its folder has no dead link" agrees links "$2"
+    holds "  it does not reveal the user's folders" hides_paths "$2"
     holds "  it explains its terms" has "$2/index.html" "<dt>failover</dt>"
 }
 
@@ -23,6 +25,9 @@ check_page report one
 holds "  a name that looks like a formula stays text in the CSV" has one/results.csv "\"'=SUM(1,\"\"2\"\")\",failover_ms,20,"
 holds "  a percentile that no row has gets no column" has_not one/index.html ">p99.9<"
 holds "  a chart names the system" has one/distribution.svg "etcd-3.5"
+echo mine >"$folder/one/results.csv"
+expect "a report does not replace the user's results.csv" 2 write one report "$folder/formula.json" --runs 20
+holds "  which stays as it was" has one/results.csv mine
 
 # ---- a study ----
 
@@ -40,7 +45,7 @@ holds "  it gives its command" has study/index.html "report checked.json --matri
 
 # ---- a comparison ----
 
-expect "a comparison writes a page" 0 write pair compare $crash --set network.rtt=60ms --runs 40
+expect "a comparison writes a page" 0 write pair compare "$folder/formula.json" --set network.rtt=60ms --runs 40
 check_page compare pair
 
 # ---- a test of scenarios ----
@@ -56,7 +61,12 @@ if beyond_sample; then
         --set network.rtt=200ms --matrix cluster.raft.preset=etcd-3.5,etcd-3.6 --runs 8
     check_page rows named
     holds "  whose chart of the check has the limit too" has named/leader-crash-compared-check-1.svg "1700ms"
-    expect "so does a comparison on Kafka" 0 write brokers compare scenarios/kraft-zone-lost.json --set disk.fsync=9ms --runs 10
+    write files compare "$folder/checked.json" --with="$folder/formula.json" --runs 8 >/dev/null
+    holds "a comparison of two files names the second without its folder" has files/index.html "B: formula.json"
+    holds "  and reveals no other folder" hides_paths files
+    expect "Kafka's standard faults warn" 0 "$program" test --preset kraft-4.1 --only crash,one-way,full-restart --runs 2 --jobs 1
+    tells "  and count each row with a warning" "has a warning under 2 of 3 faults (1 as expected)."
+    expect "a comparison on Kafka writes a page" 0 write brokers compare scenarios/kraft-zone-lost.json --set disk.fsync=9ms --runs 10
     holds "  whose tables agree with its CSV" agrees changes brokers
     "$program" new --preset kraft-4.3 --zones 3 --fault zone >"$folder/zone.json"
     expect "a report on Kafka passes" 0 write kafka report "$folder/zone.json" --runs 3

@@ -113,3 +113,17 @@ test('a page from logs gives an estimated outage the same range in its text, pic
   assert.ok((await drawnTexts(page)).some(({words}) => words.includes(length)));
   assert.ok((await rowsOf(page, '#outages')).some(row => row[1] === length));
 });
+
+test('an outage that never ended has one bar', async () => {
+  const page = await open(plotOwn('no-quorum', {duration: '20s', cluster: {nodes: 3, raft: {preset: 'etcd-3.6'}},
+    timeline: ['leader', 'follower'].map(node => ({at: '5s', do: 'crash', node}))}));
+  assert.deepEqual((await drawnTexts(page)).map(({words}) => words.replace(/: .*/, '')).filter(words => /working leader|20\.000/.test(words)),
+    ['at least 15 s without a working leader']);
+});
+
+test('a long run that opens on its slowest request has the timers and logs of that moment', async () => {
+  const flags = '--preset kraft-4.3 --brokers 12 --zones 3 --rtt 20ms --fault rolling-restart'.split(' ');
+  const page = await open(plotOwn('roll', {...JSON.parse(execFileSync(RAFTSIM, ['new', ...flags])), seed: 2}));
+  assert.doesNotMatch(await text(page, '#nodes'), /\?/);
+  assert.doesNotMatch(await text(page, '#outages'), /after 0 ms/);
+});

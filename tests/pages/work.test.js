@@ -12,6 +12,7 @@ const VALID = splitVoteWith({seed: 42}), INVALID = VALID.replace('"duration"', '
 const linkedText = async page => (await parseFragment(new URL(page.url()).hash))?.scenario;
 const waitUntilIdle = page => page.locator('#output[aria-busy=false]').waitFor({state: 'attached'});
 const waitForView = (page, view) => page.locator(`#${view}:not(.closed)`).waitFor();
+const asksBeforeLeaving = page => page.evaluate(() => !dispatchEvent(new Event('beforeunload', {cancelable: true})));
 const stored = page => page.evaluate(() => JSON.stringify([location.href, history.state, window.name, {...sessionStorage}, {...localStorage}]));
 
 async function editorText(page) {
@@ -60,6 +61,23 @@ playgroundTest('opening a link in the same tab can be undone, and Back restores 
   await page.goBack();
   assert.equal(await editorText(page), INVALID);
   assert.deepEqual([await undo(page), await undo(page)], [WELCOME, INVALID]);
+});
+
+playgroundTest('settings and fields that the example or a pasted file replaced can be restored', {plain: true}, async page => {
+  const restore = page.getByRole('button', {name: 'restore what was here'});
+  const form = () => Promise.all(['Settings file', 'Voters'].map(label => field(page, label).inputValue()));
+  await page.locator('#show-cluster-test').click();
+  await field(page, 'Settings file').fill(SETTINGS);
+  await field(page, 'Voters').fill('5');
+  await page.getByRole('button', {name: 'try an example'}).click();
+  const example = await form();
+  assert.equal(example[1], '');
+  await paste(page, 'heartbeat-interval: 50\n');
+  for (const wanted of [example, [SETTINGS, '5']]) {
+    await restore.click();
+    assert.deepEqual(await form(), wanted);
+  }
+  assert.deepEqual([await restore.count(), await asksBeforeLeaving(page)], [0, true]);
 });
 
 /* ---- Back and Forward ---- */
@@ -121,8 +139,6 @@ playgroundTest('settings in the editor are not stored while the page is open, no
   await page.reload();
   assert.doesNotMatch(await page.evaluate(() => globalThis.found), new RegExp(SECRET));
 });
-
-const asksBeforeLeaving = page => page.evaluate(() => !dispatchEvent(new Event('beforeunload', {cancelable: true})));
 
 playgroundTest('the browser asks before it drops typed settings, or an edit that it refuses to store', {}, async page => {
   await replaceText(page, INVALID);

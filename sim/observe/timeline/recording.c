@@ -1,5 +1,5 @@
 /* Stores a run's trace events. A long run has more heartbeats and data messages than an HTML page
- * can hold, so those are kept only around the longest outages. */
+ * can hold, so those are kept only around the longest outages and waits. */
 #include "sim/observe/timeline/recording.h"
 
 #include <stdlib.h>
@@ -8,6 +8,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/user_log.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/service.h"
 
 enum { FULL = 1 << 19, PAGE_MAX = 200000 };
 
@@ -91,6 +92,11 @@ static struct excerpts ranges_around_longest_outages(const struct recording *rec
     struct excerpts excerpts = {.most = max_outages};
     for (struct outage one = {0}; outage_next(recording->run->measures, OUTAGES_OF_LEADERS, &one);)
         add_range_if_among_longest(&excerpts, (struct interval){one.from_ns, one.to_ns});
+    /* A page opens on the longest wait if an objective limits it. */
+    const struct longest_wait *waits = measures_service(recording->run->measures)->longest[0];
+    for (uint32_t i = LONGEST_LATER; i < LONGEST_COLUMNS; i++)
+        if (waits[i].ns)
+            add_range_if_among_longest(&excerpts, longest_wait_time(waits[i]));
     for (uint32_t i = 0; i < excerpts.count; i++) {
         struct interval *excerpt = &excerpts.items[i];
         uint64_t margin_ns = 100 * NS_PER_MS + interval_length_ns(*excerpt) / 4;

@@ -6,7 +6,6 @@
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/explain/page/picture/run.h"
-#include "sim/show/output_name.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/designs/print.h"
 
@@ -94,7 +93,7 @@ static bool write_picture(struct cell_pictures *pictures, struct shown_cell show
     struct text file = {0};
     const struct picture_plan plan = {.scenario = &scenario,
                                       .seed = cell->worst_seed,
-                                      .program = shown_path(pictures->all->request.program),
+                                      .program = pictures->all->request.program,
                                       .settings = &changes,
                                       .folder = runs,
                                       .name = name,
@@ -103,7 +102,6 @@ static bool write_picture(struct cell_pictures *pictures, struct shown_cell show
               variant_read(&scenario, saved, cell->scenario_text, &changes, error);
     if (ok) {
         rename_scenario(&scenario, str("%s: %s", design->name, cell->fault_title));
-        hide_folder_of_scenario(&scenario);
         ok = picture_write(&plan, &file, error);
     }
     if (ok) {

@@ -8,8 +8,7 @@
 #include "sim/scenario/placer.h"
 #include "sim/study/starter/parts.h"
 
-#define REQUEST_NS (30 * NS_PER_S) /* request.timeout.ms of Kafka's producer */
-#define JOIN_NS (3 * NS_PER_S)     /* group.initial.rebalance.delay.ms */
+#define JOIN_NS (3 * NS_PER_S) /* group.initial.rebalance.delay.ms */
 
 /* Appends `member` and the following members of its JSON object, each as `, "key": value`. Skips
  * the replication factor, the min ISR and the elector's rules. */
@@ -30,9 +29,7 @@ struct kafka_times {
     /* The time allowed for a partition's failover, and the same if the active controller fails
      * too. */
     uint64_t failover_ns, with_controller_ns;
-    /* The producer's longest acceptable wait. silent_ns applies if a broker stops working without
-     * resetting its connections, as after a power loss. calm_ns applies to milder faults. */
-    uint64_t silent_ns, calm_ns;
+    uint64_t calm_ns;   /* the producer's longest acceptable wait if no broker fails abruptly */
     uint64_t rejoin_ns; /* the time allowed for a broker to rejoin the ISR */
 };
 
@@ -47,11 +44,6 @@ static struct kafka_times compute_scenario_times(const struct fault_plan *plan)
     at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
     if (plan->given->combined)
         at.failover_ns = round_up_to_seconds(at.with_controller_ns);
-    /* Allow for two request timeouts. The producer gives up on an unresponsive broker only when its
-     * request times out, and may then try that broker once more before new metadata arrives. */
-    uint64_t request_ns =
-        max_u64(REQUEST_NS, filed_clients_longest_timeout_ns(plan->given->clients));
-    at.silent_ns = max_u64(request_ns, at.with_controller_ns) + request_ns + trips_ns + NS_PER_S;
     at.calm_ns = plan->timing.session_ns + trips_ns;
     at.rejoin_ns = round_up_to_seconds(4 * plan->timing.broker_heartbeat_ns + 2 * trips_ns);
     return at;
@@ -329,11 +321,12 @@ static void plan_broker_fault(struct fault_plan *plan, const char *words, const 
     finish_fault_plan(plan, FAULT_STOPS);
 }
 
-/* For a broker that stops working without resetting its connections. */
+/* If a broker stops working without resetting its connections, clients wait for their request
+ * timeout, 30 s by default. Only the user can say whether that is acceptable, so waits get no
+ * limit. */
 static void suggest_limits_for_silence(struct fault_plan *plan)
 {
-    const struct kafka_times at = compute_scenario_times(plan);
-    plan->limits = (struct suggested_limits){at.failover_ns + NS_PER_S, at.silent_ns};
+    plan->limits.failover_ns = compute_scenario_times(plan).failover_ns + NS_PER_S;
 }
 
 static void plan_crash(struct fault_plan *plan)
@@ -483,7 +476,7 @@ static void plan_zone_failure(struct fault_plan *plan)
     const char *zone = plan->given->zones.names[plan->row->instance];
     plan_fault(plan, FAULT_STOPS, str("zone %s loses power", zone),
                str("\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone));
-    plan->limits = (struct suggested_limits){at.with_controller_ns, at.silent_ns};
+    plan->limits.failover_ns = at.with_controller_ns;
 }
 
 static void plan_rolling_restart(struct fault_plan *plan)

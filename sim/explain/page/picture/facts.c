@@ -265,20 +265,34 @@ static cJSON *shape_json(uint64_t from_ns, uint64_t to_ns, const char *words)
                   KEY("words", words));
 }
 
-static bool has_outage_bar(const cJSON *tree, struct interval time)
+static bool is_time_json(const cJSON *time, uint64_t ns)
 {
-    const cJSON *outage;
-    cJSON_ArrayForEach(
-        outage, cJSON_GetObjectItem(
-                    tree, "outages")) if (cJSON_GetObjectItem(outage, "at")->valuedouble ==
-                                              (double)ns_to_us_rounded_up(time.from_ns) &&
-                                          cJSON_GetObjectItem(outage, "end")->valuedouble ==
-                                              (double)ns_to_us_rounded_up(time.to_ns)) return true;
+    return ns == NS_MAX ? cJSON_IsNull(time) : time->valuedouble == (double)ns_to_us_rounded_up(ns);
+}
+
+/* `to_ns` is NS_MAX for an outage that never ended. */
+static bool has_outage_bar(const cJSON *tree, uint64_t from_ns, uint64_t to_ns)
+{
+    for (const cJSON *one = cJSON_GetObjectItem(tree, "outages")->child; one; one = one->next)
+        if (is_time_json(cJSON_GetObjectItem(one, "at"), from_ns) &&
+            is_time_json(cJSON_GetObjectItem(one, "end"), to_ns))
+            return true;
     return false;
 }
 
+/* Returns true if an outage's bar shows all that a mark of the focus would. */
+static bool is_focus_on_bar(const struct page_source *source, const cJSON *tree,
+                            struct interval time)
+{
+    const struct focus *focus = &source->focus;
+    if (focus->passed)
+        return has_outage_bar(tree, time.from_ns, time.to_ns);
+    return !focus->of_loss && focus->to_ns == source->report->run->simulated_ns &&
+           has_outage_bar(tree, focus->from_ns, NS_MAX);
+}
+
 /* Adds "subject", the period that the text describes, and its "limit". Adds "focus" if a period
- * around it needs a mark. In a run that passed, an outage with its own bar needs none. */
+ * around it needs a mark. */
 static void add_focus_json(const struct page_source *source, cJSON *tree)
 {
     const struct focus *focus = &source->focus;
@@ -286,7 +300,6 @@ static void add_focus_json(const struct page_source *source, cJSON *tree)
     const struct run_part part = focus->subject.part;
     const struct interval time =
         part.kind ? part.time : (struct interval){focus->from_ns, focus->to_ns};
-    bool has_bar = focus->passed && has_outage_bar(tree, time);
     ADD_KEYS(tree,
              KEY("subject", OBJECT(KEY("at", microseconds_json(time.from_ns)),
                                    KEY("end", microseconds_json(time.to_ns)))),
@@ -295,7 +308,7 @@ static void add_focus_json(const struct page_source *source, cJSON *tree)
     bool is_about_elections =
         focus->kinds & (SYMPTOMS_OF(COLD_START) | SYMPTOMS_OF(LEADER) | SYMPTOMS_OF(PARTITION) |
                         SYMPTOMS_OF(TERM) | SYMPTOMS_OF(ELECTION));
-    if (focus->words && !has_bar)
+    if (focus->words && !is_focus_on_bar(source, tree, time))
         ADD_KEYS(tree, KEY("focus", ADD_KEYS(shape_json(focus->from_ns, focus->to_ns, focus->words),
                                              KEY("aboutElections", is_about_elections),
                                              KEY_IF(focus->of_loss, "lost",

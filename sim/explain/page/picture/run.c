@@ -8,6 +8,7 @@
 #include "sim/base/stopwatch.h"
 #include "sim/base/terminal.h"
 #include "sim/explain/page/picture/parts.h"
+#include "sim/show/output_name.h"
 
 /* The observers that record what the HTML page shows. */
 struct picture_observers {
@@ -65,7 +66,8 @@ static void record_run(struct watch *watch, struct states *states, const struct 
     progress_end(&progress);
 }
 
-bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
+static bool run_and_write_page(const struct picture_plan *picture, struct text *name,
+                               struct error *error)
 {
     struct run *run = run_new();
     struct recording recording = {.run = run};
@@ -96,5 +98,22 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     strip_free(observers.strip);
     watch_free(watch);
     run_free(run);
+    return ok;
+}
+
+bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
+{
+    if (!picture->origin.path)
+        return run_and_write_page(picture, name, error);
+    /* A linked page is shared with its folder, so its commands hide the user's folders. */
+    struct picture_plan shown = *picture;
+    struct scenario *scenario = allocate(1, sizeof *scenario);
+    *scenario = *picture->scenario;
+    scenario->file = copy_text(shown_path(scenario->file));
+    shown.scenario = scenario;
+    shown.program = shown_path(picture->program);
+    bool ok = run_and_write_page(&shown, name, error);
+    free(scenario->file);
+    free(scenario);
     return ok;
 }

@@ -47,7 +47,7 @@ function describeCutLinks(cuts, name) {
 function explainUnknowns({facts, states}, {nodes}) {
   if (!states) return 'Each node is shown in its last logged state. Logs do not show timers, log ends, cut links, heartbeats or every vote.';
   if (nodes.some(({leftOut}) => leftOut))
-    return 'This long run keeps timers, logs and heartbeats only around its longest outages.' +
+    return 'This long run keeps timers, logs and heartbeats only around its longest outages and waits.' +
       (inPlayground ? '' : ' Use raftsim explain --at to see them at any other time.');
   return facts.nodes.some(({timed}) => !timed) ? 'A Raft library does not report when its election timer expires.' : '';
 }

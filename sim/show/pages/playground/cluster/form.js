@@ -36,6 +36,7 @@ export class ClusterForm {
   #text = element('textarea', {rows: 9, wrap: 'off',
     placeholder: 'Paste or drop your configuration,\nmanifest, Helm values or Compose file.\n\nLeave it empty to test the defaults.'});
   #loaded = ''; // the settings as they were last pasted or read
+  #restore = element('span'); // offers to bring back what a file or the example replaced
   #name = element('input', {...PRIVATE, placeholder: PASTED_NAME, maxLength: 100});
   #help = element('p', {className: 'hint'});
   #refusal = element('p', {id: 'cluster-refusal', role: 'alert'});
@@ -57,7 +58,7 @@ export class ClusterForm {
       group('system', labelled(SYSTEM, systemMenu(catalogue.systems)), this.#help),
       group('file', labelled(SETTINGS, this.#text),
         element('span', {className: 'sources'}, linkButton('Choose a file', () => chooser.click()), ' or ',
-          linkButton('try an example', () => this.#loadExample()), chooser),
+          linkButton('try an example', () => this.#loadExample()), this.#restore, chooser),
         element('label', {className: 'name'}, 'File name', this.#name)),
       group('usual', ...DETAILS.filter(({rare}) => !rare).map(field => labelled(field)),
         element('p', {className: 'hint'}, 'What you leave empty is read from the file, or assumed.')),
@@ -151,17 +152,35 @@ export class ClusterForm {
 
   #loadExample() {
     const {preset, name, text} = this.catalogue.exampleSettings;
-    this.element.reset();
-    this.#inputs.get(SYSTEM).value = preset;
-    this.#load(name, text);
+    this.#load(name, text, {[SYSTEM.label]: preset});
   }
 
-  #load(name, text) {
-    this.#name.value = name;
-    this.#text.value = text;
+  #load(name, text, fields = this.fields) {
+    const before = this.#contents, hadWork = before.text.trim() || DETAILS.some(({label}) => before.fields[label] && !fields[label]);
+    this.#contents = {name, text, fields};
     this.#loaded = this.#text.value;
+    if (hadWork && before.text !== this.#loaded) this.#offerUndo(before);
     this.#changed();
     this.onTest();
+  }
+
+  get #contents() { return {name: this.#name.value, text: this.#text.value, loaded: this.#loaded, fields: this.fields}; }
+
+  set #contents({name, text, loaded, fields}) {
+    this.#name.value = name;
+    this.#text.value = text;
+    this.#loaded = loaded;
+    this.fields = fields;
+  }
+
+  /* The browser cannot undo a value that a script has set. Earlier offers return after this one is taken. */
+  #offerUndo(contents) {
+    const earlier = [...this.#restore.childNodes];
+    this.#restore.replaceChildren(', or ', linkButton('restore what was here', () => {
+      this.#restore.replaceChildren(...earlier);
+      this.#contents = contents;
+      this.#changed();
+    }));
   }
 
   #changed() {
