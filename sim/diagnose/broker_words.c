@@ -103,10 +103,8 @@ static const char *describe_partition_moves(const struct handover *handover)
     return str("%s moved to %s", partitions, strs_and(brokers));
 }
 
-/* Returns how a broker lost its partitions and who took them over. The time is included if `dated`
- * is true. */
-static const char *describe_lost_partitions(const struct logs *logs,
-                                            const struct handover *handover, bool dated)
+const char *describe_lost_partitions(const struct logs *logs, const struct handover *handover,
+                                     bool dated)
 {
     const char *sentence = causes[handover->cause].sentence;
     bool stopped = handover->cause == HANDOVER_STOP && !handover->timed_out;

@@ -16,6 +16,10 @@ bool brokers_need_more_logs(const struct logged_brokers *brokers);
 /* Returns a few sentences on the state of the partitions at the end and on what happened to the
  * brokers. */
 const char *brokers_summary(const struct logged_brokers *brokers);
+/* Returns how a broker lost its partitions and who took them over. The time is included if `dated`
+ * is true. */
+const char *describe_lost_partitions(const struct logs *logs, const struct handover *handover,
+                                     bool dated);
 /* Prints the sections PARTITIONS and BROKERS of the text output, if there is anything to say. */
 void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers, bool verbose);
 /* Returns the arrays "partitions" and "handovers" (brokers losing their partitions). */

@@ -3,9 +3,11 @@
  * lines of a message's sender and receiver. Trace records are numbered from 1, and 0 means none. */
 #include "sim/show/browser/picture.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/base/map.h"
+#include "sim/diagnose/broker_words.h"
 #include "sim/diagnose/parts.h"
 #include "sim/diagnose/unread_words.h"
 #include "sim/observe/timeline/recording.h"
@@ -447,7 +449,7 @@ static cJSON *nodes_to_json(const struct drawing *drawing)
     cJSON *nodes = cJSON_CreateArray();
     for (size_t i = 0; i < drawing->logs->member_count; i++) {
         const struct member *member = &drawing->logs->members[i];
-        ADD_ITEM(nodes, OBJECT(KEY("name", member_name(drawing->logs, member->id).text),
+        ADD_ITEM(nodes, OBJECT(KEY("name", full_name(drawing->logs, member->id)),
                                KEY("lane", member_roles_to_json(drawing, member)),
                                KEY("terms", member_terms_to_json(drawing, member)),
                                KEY("leads", cJSON_CreateArray())));
@@ -578,6 +580,29 @@ static cJSON *explanation_to_json(const struct incident *incident,
     return list;
 }
 
+/* Appends to the outages each time that a broker was fenced, or lost partitions to a fault. */
+static void add_broker_events(const struct drawing *drawing, cJSON *outages)
+{
+    const struct logged_brokers *brokers = drawing->incident->brokers;
+    for (size_t i = 0; brokers && i < brokers->handover_count; i++) {
+        const struct handover *event = &brokers->handovers[i];
+        if (event->broker == KAFKA_NOBODY || event->cause == HANDOVER_MOVE)
+            continue;
+        struct str_scope scope = str_scope_begin();
+        const struct fact *end = event->fenced ? event->back : event->at;
+        const char *what = event->fenced ? "fenced" : "lost its partitions";
+        ADD_ITEM(outages,
+                 OBJECT(KEY("broker", json_node(drawing, member_of_broker(event->broker))),
+                        KEY("fenced", event->fenced),
+                        KEY("at", json_time(drawing, event->at->point_ns)),
+                        KEY_OR_NULL(end, "end", json_time(drawing, end ? end->point_ns : 0)),
+                        KEY("cause", str("broker %" PRId32 " %s", event->broker, what)),
+                        KEY("story", describe_lost_partitions(drawing->logs, event, false)),
+                        KEY("parts", cJSON_CreateArray())));
+        str_scope_end(scope);
+    }
+}
+
 static cJSON *outages_to_json(const struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
@@ -603,6 +628,7 @@ static cJSON *outages_to_json(const struct drawing *drawing)
                               KEY("told", explanation_to_json(incident, outage))));
         str_scope_end(scope);
     }
+    add_broker_events(drawing, list);
     return list;
 }
 

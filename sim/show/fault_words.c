@@ -114,6 +114,15 @@ static const char *targets_text(const struct scenario *scenario, const struct ta
                                        : strs_join(names, " ");
 }
 
+const char *links_text(const char *from, const char *to, bool both)
+{
+    bool from_all = !*from || strcmp(from, "all") == 0, to_all = !*to || strcmp(to, "all") == 0;
+    if (from_all && to_all)
+        return "between all nodes";
+    return str(both ? "between %s and %s" : "from %s to %s", from_all ? "all nodes" : from,
+               to_all ? "all nodes" : to);
+}
+
 static const char *aim_text(const struct scenario *scenario, const struct item *item)
 {
     const struct sides *sides = item_param(item, "sides", FIELD_SIDES);
@@ -135,7 +144,7 @@ static const char *aim_text(const struct scenario *scenario, const struct item *
     const bool *both = item_param(item, "both", FIELD_BOOL);
     if (!both)
         return IF(*to, "to %s", to);
-    return str("%s %s %s", *from ? from : "all", *both ? "<>" : ">", *to ? to : "all");
+    return links_text(from, to, *both);
 }
 
 /* ---- whole actions ---- */

@@ -6,6 +6,9 @@
 
 /* Returns the size of an action, such as "30 %", "+500 ms" or "fsync 2 s"; or "". */
 const char *action_size_text(const struct item *item);
+/* Returns which links a fault affects, such as "from n1 to n2" or "between all nodes". An end that
+ * is "" or "all" stands for all nodes. */
+const char *links_text(const char *from, const char *to, bool both);
 /* Names up to three actions, and counts the rest: "crash leader at 5 s for 10 s; and 2 more".
  * Faults are preferred to repairs and requests. */
 const char *planned_faults_text(const struct scenario *scenario);

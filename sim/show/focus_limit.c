@@ -7,10 +7,12 @@
 #include "sim/show/default_limit.h"
 #include "sim/show/tally.h"
 
-static struct focus_limit limit_from(uint64_t from_ns, uint64_t length_ns, const char *name)
+static struct focus_limit limit_from(uint64_t from_ns, uint64_t length_ns, const char *name,
+                                     const char *period)
 {
-    return (struct focus_limit){str("%s, until %s", name, str_at(from_ns + length_ns)),
-                                {from_ns, from_ns + length_ns}};
+    return (struct focus_limit){
+        str("%s, for the %s that began at %s", name, period, str_at(from_ns)),
+        {from_ns, from_ns + length_ns}};
 }
 
 /* A limit on a phase, or on a total of several outages, cannot be drawn from the period's start. */
@@ -33,7 +35,9 @@ static struct focus_limit limit_of_check(const struct subject *subject, const st
     if (!limit || !limit->time || !is_upper_bound(limit) || !measures_whole_period(subject, focus))
         return (struct focus_limit){0};
     return limit_from(subject->part.time.from_ns, (uint64_t)(limit->number * NS_PER_MS),
-                      str("%s %s", subject->check->text, limit->text));
+                      str("%s %s", subject->check->text, limit->text),
+                      metric_list_contains(CLIENT_WAITS, subject->check->metric) ? "wait"
+                                                                                 : "outage");
 }
 
 static struct focus_limit limit_of_failover(const struct run *run, const struct focus *focus)
@@ -49,7 +53,7 @@ static struct focus_limit limit_of_failover(const struct run *run, const struct 
             focus->from_ns <= down.from_ns &&
             focus->subject.part.kind == (of_partition ? PART_PARTITION : PART_LEADER))
             return limit_from(down.from_ns, limit_ns,
-                              str("%s per failover by default", str_span(limit_ns)));
+                              str("%s per failover by default", str_span(limit_ns)), "one");
     }
     return (struct focus_limit){0};
 }

@@ -10,13 +10,13 @@ while IFS='|' read -r action words; do
     "$program" sweep "$quiet" --runs 1 --set "timeline=[{\"at\": \"4s\", \"do\": $action}]" >"$folder/out"
     tells "a sweep names the fault $words" "faults $words at 4 s"
 done <<'EOF'
-"loss", "probability": 0.3|loss all > all (30 %)
-"delay", "from": "leader", "to": "n2", "both": true, "add": "500ms"|delay leader <> n2 (+500 ms)
+"loss", "probability": 0.3|loss between all nodes (30 %)
+"delay", "from": "leader", "to": "n2", "both": true, "add": "500ms"|delay between leader and n2 (+500 ms)
 "disk-slow", "node": "followers", "fsync": {"uniform": ["1s", "2s"]}|disk-slow followers (fsync 1-2 s)
 "slow", "node": "n1", "factor": 2.5|slow n1 (factor 2.5)
 "clock-jump", "node": "n1", "by": "-3s"|clock-jump n1 (-3 s)
 "clock-drift", "node": "n1", "ppm": 200|clock-drift n1 (+200 ppm)
-"drop", "kinds": ["vote"], "to": "n3"|drop all > n3 (vote messages)
+"drop", "kinds": ["vote"], "to": "n3"|drop from all nodes to n3 (vote messages)
 "flap", "node": "n1", "down": "1s", "up": "2s"|flap n1 (down 1 s, up 2 s)
 "propose", "count": 3, "size": "1MB"|propose (3 times, 1 MB)
 EOF

@@ -53,7 +53,7 @@ expect "its replay finds the same" 0 sh -c "$(replay) --format json"
 holds "again" cmp "$folder/one" "$folder/out"
 
 tune "what suits already" 0 $plan "${quick[@]}" --set cluster.raft.tick=15ms
-holds "is kept" judged WARN "keep election timeout 150-285 ms" "budget ran out"
+holds "is kept" judged WARN "keep election timeout 150-285 ms" "checked in only"
 plan constant '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "network": {"rtt": "300ms"}}'
 tune "a network without jitter" 0 "$folder/constant.json" "${brief[@]}"
 holds "gives an answer that is too good, and the page says so" said "^OPTIMISTIC .*no jitter"

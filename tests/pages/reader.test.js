@@ -73,7 +73,7 @@ test('a run with a fault of 70 s opens on its election, and has one count and on
   const [banner, ...others] = words.filter(label => /requests .*failed/.test(label));
   const [, end, count] = /to ([\d.]+) s: (\d+) requests/.exec(banner);
   assert.deepEqual(others, []);
-  assert.match(await text(page, '#outages'), new RegExp(`\\s${count} requests of the client failed, until ${end}0 s`));
+  assert.match(await text(page, '#outages'), new RegExp(`\\s${count} requests of the client failed, until ${end} s`));
 });
 
 test('messages that TCP holds during a long fault draw no fan of arrows', async () => {

@@ -93,6 +93,19 @@ struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *
     return cells;
 }
 
+static const char *unknown_data_legend(const struct standard *standard)
+{
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        if (!is_tested(row) || fate_of_data(row) != DATA_UNKNOWN)
+            continue;
+        const char *why = scenario_depends_on(&row->scenario, BEHAVIOUR_DURABILITY)
+                              ? scenario_why_unknown(&row->scenario, BEHAVIOUR_DURABILITY)
+                              : NULL;
+        return str("Under data, \"-\" means unknown: %s.", why ? why : "a run stopped early");
+    }
+    return "";
+}
+
 void fault_table_legend(const struct standard *standard, struct doc *doc)
 {
     uint64_t least = UINT64_MAX, most = 0;
@@ -109,7 +122,7 @@ void fault_table_legend(const struct standard *standard, struct doc *doc)
         str("Elections are medians of %s%s, and new %s are a mean per run.",
             IF(least < most, "%s to ", str_count(least)), str_counted(most, "run"),
             cluster->brokers ? "controller and partition epochs" : "terms"),
-        "The wait and the failed requests are from the worst run.",
+        "The wait and the failed requests are from the worst run.", unknown_data_legend(standard),
         IF(standard->rows->scenario.client_count &&
                client_routing_of(standard->rows->scenario.clients) == ROUTING_ROTATE,
            "The client keeps asking a faulty node, so some requests fail."),

@@ -1,7 +1,16 @@
 /* Decides the exit status and the first line of `raftsim tune`. */
+#include "sim/scenario/behaviour.h"
+#include "sim/scenario/system_settings.h"
+#include "sim/scenario/system_title.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/study/tune/report.h"
+
+bool tune_ignores_pauses(const struct scenario *scenario)
+{
+    return !system_can_set_election_timeout(scenario->preset) &&
+           scenario_why_unknown(scenario, BEHAVIOUR_DETECTS_SILENCE);
+}
 
 enum verdict tune_verdict(const struct tune *tune)
 {
@@ -18,9 +27,10 @@ enum light tune_light(const struct tune *tune)
     const struct candidate *chosen = &tune->candidates[tune->chosen];
     bool passed = !tune->broken && !tune->lost && flaw_passes(chosen->flaw) &&
                   !first_unmet_objective(&chosen->objectives);
-    return light_of(passed,
-                    tune_harms(tune) || chosen->flaw == FLAW_CHECK || is_partly_checked(chosen) ||
-                        objectives_amber_reason(&chosen->objectives) || *tune_disk_warning(tune));
+    return light_of(passed, tune_harms(tune) || chosen->flaw == FLAW_CHECK ||
+                                is_partly_checked(chosen) ||
+                                objectives_amber_reason(&chosen->objectives) ||
+                                *tune_disk_warning(tune) || tune_ignores_pauses(tune->scenario));
 }
 
 static const char *heartbeat_words(const struct raft_options *timers)
@@ -36,7 +46,8 @@ static const char *chosen_timers(const struct tune *tune)
                kraft ? "an idle record every" : "heartbeat", heartbeat_words(&chosen->timers),
                IF(now && !chosen->present, " (currently %s and %s)", timeout_words(&now->timers),
                   heartbeat_words(&now->timers)),
-               IF(flaw_passes(chosen->flaw), ", provided that no host stalls for more than %s",
+               IF(flaw_passes(chosen->flaw) && !tune_ignores_pauses(tune->scenario),
+                  ", provided that no host stalls for more than %s",
                   str_duration(tune->demands.stall_ns)));
 }
 
@@ -56,10 +67,15 @@ static const char *opening(const struct tune *tune)
     const struct candidate *chosen = &tune->candidates[tune->chosen];
     if (tune->lost)
         return str("raftsim crashed on %s. The nearest setting is", str_counted(tune->lost, "run"));
+    bool is_open = chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_UNDECIDED;
+    if (!system_can_set_election_timeout(tune->scenario->preset))
+        return str("%s has no timeout to tune, %s", system_title(tune->scenario->preset),
+                   chosen->flaw == FLAW_NONE ? "so keep"
+                   : is_open                 ? "and is not known to meet all requirements with its"
+                                             : "and does not meet all requirements with its");
     if (chosen->flaw == FLAW_NONE)
         return str("%s%s", IF(tune->placeholders, "on assumed delays, "),
                    chosen->present ? "keep" : "change to");
-    bool is_open = chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_UNDECIDED;
     return str("no %s %s all requirements. The nearest is",
                tune->scenario->elector ? tune_timeout_name(tune) : "timeout",
                is_open ? "is known to meet" : "meets");
@@ -80,7 +96,9 @@ static const char *drawback(const struct tune *tune)
         return str("%s the scenario's harm: %s.",
                    chosen->ends & 1U << harm ? "No run with it had" : "This does not fix",
                    harm_title_with_split(harm, tune->lost_writes));
-    return IF(is_partly_checked(chosen), "The budget ran out before all seeds were checked.");
+    return IF(is_partly_checked(chosen),
+              "To save time, the limits were checked in only %s of %s runs.",
+              str_count(chosen->checked_seeds), str_count(chosen->test_seeds));
 }
 
 /* Names the timeout that tune leaves alone, if a missed objective includes partitions' failovers.
@@ -133,7 +151,11 @@ struct judgement tune_judgement(const struct tune *tune)
     int status = verdict_status(tune_verdict(tune));
     return judgement_about(
         tune_subject(tune), tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
-        tune->broken ? broken_runs(tune)
-                     : SENTENCES(opening(tune), chosen_timers(tune), drawback(tune),
-                                 untuned_timeout(tune), tune_disk_warning(tune)));
+        tune->broken
+            ? broken_runs(tune)
+            : SENTENCES(
+                  opening(tune), chosen_timers(tune), drawback(tune),
+                  IF(tune_ignores_pauses(tune->scenario),
+                     "The preset does not model a paused leader, so pauses were not checked."),
+                  untuned_timeout(tune), tune_disk_warning(tune)));
 }

@@ -184,7 +184,7 @@ static void leave_objectives_to_test(struct candidate *candidate)
             continue;
         answer->state = OBJECTIVE_UNDECIDED;
         answer->needs_sweep = true;
-        snprintf(answer->reason, sizeof answer->reason, "raftsim test decides");
+        snprintf(answer->reason, sizeof answer->reason, "in the runs made so far");
     }
 }
 

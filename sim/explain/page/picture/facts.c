@@ -9,6 +9,7 @@
 #include "sim/explain/connections.h"
 #include "sim/explain/findings.h"
 #include "sim/explain/page/picture/parts.h"
+#include "sim/explain/page/picture/plain.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
 #include "sim/explain/timeline.h"
@@ -101,7 +102,7 @@ static void add_nodes_json(const struct page_source *source, cJSON *tree)
 static cJSON *fault_to_json(const struct page_source *source, const struct deed *fault)
 {
     const struct item *entry = &source->explain->page.scenario->items[fault->item];
-    return OBJECT(KEY("words", deed_text(&source->explain->page, fault)),
+    return OBJECT(KEY("words", fault_label(&source->explain->page, fault)),
                   KEY("at", microseconds_json(fault->began_ns)),
                   KEY("end", microseconds_json(deed_is_lasting(fault) ? deed_bar_end_ns(fault)
                                                                       : fault->began_ns)),
@@ -395,13 +396,19 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
                               KEY("text", describe_objective_value(&answers.items[i]))));
 }
 
-static void add_wait_box_json(const struct results *results, cJSON *tree)
+static void add_wait_box_json(const struct run *run, const struct results *results, cJSON *tree)
 {
+    /* The timeline may name a request that took longer than this wait. */
+    const char *meaning = run->cluster->deed_count && !run->scenario->elector
+                              ? "the longest time without service; one request can take longer "
+                                "while other nodes answer"
+                              : "the longest";
     if (results->waits.count)
-        ADD_KEYS(tree, KEY("wait", OBJECT(KEY("what", results_wait_name(results)),
-                                          KEY("value", result_time_text(results->waits.longest)),
-                                          KEY("caption", JOIN("; ", "the longest",
-                                                              results_failures_text(results))))));
+        ADD_KEYS(tree,
+                 KEY("wait",
+                     OBJECT(KEY("what", results_wait_name(results)),
+                            KEY("value", result_time_text(results->waits.longest)),
+                            KEY("caption", JOIN("; ", meaning, results_failures_text(results))))));
 }
 
 cJSON *page_data_json(const struct page_source *source)
@@ -411,7 +418,8 @@ cJSON *page_data_json(const struct page_source *source)
     add_objectives_json(source->report->run, tree);
     const struct results results = results_of_run(source->report->run);
     results_add_boxes_json(&results, tree);
-    add_wait_box_json(&results, tree);
+    add_wait_box_json(source->report->run, &results, tree);
+    add_system_and_checks_json(source->report->run, tree);
     add_broken_rule(source, tree);
     picture_add_names(tree);
     add_nodes_json(source, tree);

@@ -84,6 +84,7 @@ function makeCluster(scene, pick) {
   $('nodes').replaceChildren(...scene.rows);
   makeLogs(scene, pick);
   $('cluster').classList.toggle('brokers', Boolean(facts.partitions));
+  $('cluster').classList.toggle('long-names', facts.nodes.some(({name}) => name.length > 6));
   $('arc').hidden = !facts.nodes.some(({timed}) => timed);
   $('cluster').classList.toggle('simulated', Boolean(facts.whatIf));
 }

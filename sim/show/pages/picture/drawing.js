@@ -69,7 +69,7 @@ function roundUpAxisStep(step) {
 
 /* Draws the time labels along the top, each with a vertical grid line. */
 function drawAxis(scene) {
-  const {g, size, ink, run} = scene;
+  const {g, size, ink, run} = scene, ticks = [];
   for (let x = size.left; x < size.width - 24;) {
     const from = xToTime(scene, x);
     let step = roundUpAxisStep(Math.max(xToTime(scene, x + 64) - from, 1));
@@ -77,13 +77,15 @@ function drawAxis(scene) {
     if (scene.scale.shortened && step >= 10 && timeToX(scene, Math.ceil(from / step) * step) >= size.width - 26) step /= 10;
     const time = Math.ceil(from / step) * step, at = timeToX(scene, time);
     if (at > size.left + 14 && at < size.width - 26 && time >= 0 && time <= run.facts.end) {
-      const decimals = Math.min(6, Math.max(0, 6 - Math.floor(Math.log10(step) + 1e-9)));
-      addLabel(scene, {texts: [axisLabel(time, decimals)], x: at, ys: [11], align: 'center', reach: 12, colour: 'faint'});
+      ticks.push([time, at]);
       g.fillStyle = ink.line;
       g.fillRect(at, 15, 1, size.height);
     }
-    x = Math.max(at, x) + 70;
+    x = Math.max(at, x) + (origin === null ? 70 : 95);
   }
+  const decimals = [0, 1, 2, 3, 4, 5].find(count => ticks.every(([time]) => Math.round(time) % 10 ** (6 - count) === 0)) ?? 6;
+  for (const [time, x] of ticks)
+    addLabel(scene, {texts: [axisLabel(Math.round(time), decimals)], x, ys: [11], align: 'center', reach: 12, colour: 'faint'});
 }
 
 /* Shades the idle periods, to show that the time axis is compressed there. */
@@ -293,16 +295,26 @@ function drawDottedLine(scene, from, to, y) {
   occupyLine(scene, [from, y, to, y], g.lineWidth);
 }
 
+/* Marks in a broker's lane the period in which real logs show it as fenced. */
+function drawFencing(scene, {broker, at, end, story}) {
+  const range = visibleRange(scene, at, end ?? scene.run.facts.end), y = laneY(scene, broker);
+  if (!range) return;
+  fillBox(scene, 'bad', [range[0], y - 5, Math.max(3, range[1] - range[0]), 10]);
+  addLabel(scene, {texts: ['fenced'], x: (range[0] + range[1]) / 2, ys: [y - 9], align: 'center', reach: 20, font: BOLD, colour: 'bad'});
+  scene.hits.push({box: [range[0], y - 5, range[1] + 3, y + 5], say: story});
+}
+
 function drawLanes(scene) {
   scene.run.facts.nodes.forEach(({lane}, i) => {
     for (let k = Math.max(0, firstIndexWhere(lane, item => item[0] > scene.from) - 1);
       k < lane.length && lane[k][0] <= scene.to; k++) drawStateBar(scene, i + 1, lane[k], lane[k + 1]);
   });
+  for (const outage of scene.run.facts.outages) if (outage.fenced && outage.broker) drawFencing(scene, outage);
 }
 
 /* Draws brackets above the lanes that show how long a node waited, and for what. */
 function drawWaitBrackets(scene) {
-  const {g, ink, run} = scene, {waits} = run;
+  const {g, ink, run} = scene, {waits} = run, labelledUntil = [];
   for (let i = firstIndexWhere(waits, wait => wait.to >= scene.from); i < waits.length; i++) {
     const {node, from, to, words, silence} = waits[i], at = visibleRange(scene, from, to), y = laneY(scene, node) - 13;
     if (!at || at[1] - at[0] < 12) continue;
@@ -316,6 +328,9 @@ function drawWaitBrackets(scene) {
     g.stroke();
     for (const line of [[at[0], y - 4, at[0], y], [at[0], y, at[1], y], [at[1], y, at[1], y - 4]]) occupyLine(scene, line, g.lineWidth);
     const long = formatDuration(to - from), why = silence ? [`${words} ${long}: ${silence}`, silence] : [];
+    /* A label above overlapping brackets could belong to either, so only the first of them gets one. */
+    if (from < (labelledUntil[node] ?? 0)) continue;
+    labelledUntil[node] = to;
     addLabel(scene, {texts: [...why, `${words} ${long}`, long], x: (at[0] + at[1]) / 2, ys: [y - 4, y - 8, y - 11], align: 'center',
       within: at, colour: 'ask'});
   }

@@ -69,16 +69,38 @@ function makeEventList(scene, story) {
 function fillExplanationList(list, told) {
   list.replaceChildren(...told.map(({what, text}) => {
     const item = element('li');
-    item.append(element('b', what), element('span', text));
+    item.append(element('b', what), element('span', withoutLineNumbers(text)));
     return item;
   }));
 }
 
-/* Shows the page's one timeline, or hides it if it has no rows. A click on a row's time shows that moment. */
+/* Shows the page's timeline, or hides it if it has no rows. A click on a row's time shows that moment. */
 function showTimeline(scene, heading, rows) {
   $('told').textContent = rows.length ? heading : '';
-  fillExplanationList($('story'), rows);
-  for (const label of $('story').querySelectorAll('b')) {
+  fillTimeline(scene, $('story'), rows);
+  showFurtherOutage(scene, rows);
+}
+
+/* Returns the index of the longest stall that is longer than the selected outage and apart from it, or -1. */
+function furtherOutageIndex({outage, run: {facts}}) {
+  const length = ({at, end}) => (end ?? facts.end) - at, own = facts.outages[outage];
+  const isApart = ({at, end}) => at > (own.end ?? facts.end) || (end ?? facts.end) < own.at;
+  const others = facts.outages.filter(other => other.stall && other.told.length && isApart(other) && length(other) > length(own));
+  return facts.outages.indexOf(others.sort((a, b) => length(b) - length(a))[0]);
+}
+
+/* Explains a longer stall that the verdict's timeline leaves out. */
+function showFurtherOutage(scene, shown) {
+  const {facts} = scene.run, other = shown === facts.timeline && facts.outages[furtherOutageIndex(scene)];
+  $('also').parentElement.hidden = !other;
+  if (!other) return;
+  $('also-told').textContent = `Also: ${outageLabels(scene.run, other).causes[0]}`;
+  fillTimeline(scene, $('also'), other.told);
+}
+
+function fillTimeline(scene, list, rows) {
+  fillExplanationList(list, rows);
+  for (const label of list.querySelectorAll('b')) {
     const time = parseTime(label.textContent);
     if (time !== null) label.replaceChildren(element('button', label.textContent, {className: 'link', onclick: () => showRowTime(scene, time)}));
   }
@@ -139,6 +161,8 @@ function longestOutageIndex({outages, end}) {
     outages[best].startup || length(outage) > length(outages[best]) ? i : best, 0);
 }
 
+const brokerEvents = ({outages}) => outages.filter(({story}) => story);
+
 /* Shows a time range. If the limit begins in it, the view includes the limit's end, unless that would squeeze the range. */
 function showWithLimit(scene, from, to, glides) {
   const {scale, run: {facts: {limit, end}}} = scene, width = until => scale.place(until) - scale.place(from);
@@ -163,6 +187,7 @@ function showOutage(scene, i, glides) {
   $('before').disabled = i === 0;
   $('after').disabled = i === facts.outages.length - 1;
   if (isOutageOfVerdict(facts, i)) showVerdictTimeline(scene);
+  else if (outage.story) showTimeline(scene, 'What happened to the brokers', brokerEvents(facts).map(({at, story}) => ({what: formatClock(at), text: story})));
   else showTimeline(scene, `What happened: ${name}`, outage.told ?? []);
   setCursor(scene, outage.at);
 }
@@ -217,6 +242,29 @@ function showSubject(scene) {
   setCursor(scene, focus?.lost ?? period.at);
 }
 
+/* Shows the periods together, with a margin. */
+function showPeriods(scene, periods) {
+  const {scale, run: {facts}} = scene;
+  const from = scale.place(periods.reduce((first, {at}) => Math.min(first, at), facts.end));
+  const to = scale.place(periods.reduce((last, {end}) => Math.max(last, end ?? facts.end), 0)), margin = Math.max((to - from) / 12, scale.usual);
+  showTimeRange(scene, Math.max(0, scale.time(from - margin)), Math.min(facts.end, scale.time(to + margin)), false);
+}
+
+/* Chooses the first view. Real logs have no subject, and show their longest outage or all events of their brokers. */
+function showOpeningView(scene) {
+  const {facts} = scene.run, {outages, faults} = facts;
+  if (facts.subject) showSubject(scene);
+  else showOutage(scene, longestOutageIndex(facts), false);
+  const shown = outages[scene.outage], further = !facts.focus && facts.subject && outages[furtherOutageIndex(scene)];
+  if (shown.story) showPeriods(scene, brokerEvents(facts));
+  else if (further) showPeriods(scene, [shown, further]);
+  else if (facts.subject && !facts.focus && hasPassed(facts) && outages.length === 1 && shown.end !== null && faults.at(-1)?.at > shown.end) {
+    showPeriods(scene, [shown, ...faults]); // Nothing went wrong, so show what the scenario did.
+    $('which').textContent = 'no outage after start-up';
+    setCursor(scene, faults.at(-1).at);
+  }
+}
+
 /* Moves the time cursor to `time`, and shows the outage that contains that time, if any. */
 function showInstant(scene, time, glides) {
   const {outages} = scene.run.facts, has = ({at, end}) => at <= time && time <= (end ?? Infinity);
@@ -256,17 +304,17 @@ function fillTable(scene, body, items, rowOf) {
 /* Returns a row for each outage. Partitions that lost their leaders together get a row for each next leader. */
 function outageRows(facts) {
   return facts.outages.flatMap((outage, i) => (outage.handovers ?? [outage]).map(part => [
-    outage.at, outageFragment(facts, i), formatClock(outage.at),
-    origin !== null && part.end === null ? 'no end is logged' : outageLength(facts, {...part, at: outage.at}),
-    part.cause || (outage.startup ? 'start-up' : ''), outage.stall ? '' : facts.nodes[part.leader - 1]?.name ?? 'none']));
+    outage.at, outageFragment(facts, i), formatRowTime(outage.at),
+    outage.story && !outage.fenced ? '' : origin !== null && part.end === null ? 'no end is logged' : outageLength(facts, {...part, at: outage.at}),
+    part.cause || (outage.startup ? 'start-up' : ''), outage.stall || outage.story ? '' : facts.nodes[part.leader - 1]?.name ?? 'none']));
 }
 
 /* Returns a row for each wait and each period of failed requests. The words have the length of a wait; its bar may be
  * longer, because it merges waits that overlap. */
 function waitRows(facts) {
   return (facts.symptoms ?? []).filter(row => !repeatsOutages(row, facts)).flatMap(({name, shapes}) => shapes
-    .filter(({at, end}) => end > at)
-    .map(({at, end, words}) => [at, `at=${at}us`, formatClock(at), name === 'failed' ? `${words}, until ${formatClock(end)}` : words]));
+    .filter(({at, end}) => end > at && !facts.outages.some(outage => outage.stall && outage.at === at && outage.end === end))
+    .map(({at, end, words}) => [at, `at=${at}us`, formatRowTime(at), name === 'failed' ? `${words}, until ${formatRowTime(end)}` : words]));
 }
 
 function fillOutageAndCampaignTables(scene) {
@@ -276,9 +324,19 @@ function fillOutageAndCampaignTables(scene) {
   fillTable(scene, $('campaigns'), facts.timeline ? [] : facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;
     return [`record=${findCampaignEvent(scene.run, campaign)}`, formatClock(at), name(node),
-      prevote ? `${term}, pre-vote` : term, `${votes.length} (${needs} needed)`,
+      prevote ? `${term}, pre-vote` : term, areVotesUnknown(campaign) ? 'not logged' : `${votes.length} (${needs} needed)`,
       won ? 'won' : FAILURES[failure] ?? (failure || 'unfinished')];
   });
+}
+
+function fillChecks({facts: {checks = []}}) {
+  $('checks').closest('section').hidden = !checks.length;
+  $('checks').replaceChildren(...checks.map(({result, name, meaning, wanted, got}) => {
+    const row = element('tr');
+    row.append(...[result, name, wanted, got].map(words => element('td', words)));
+    row.cells[1].append(element('small', meaning));
+    return row;
+  }));
 }
 
 /* ---- navigation by URL fragments such as "outage=2", "record=841" or "at=2.1s" ---- */
@@ -438,14 +496,15 @@ function showVerdictAndResults({facts}) {
   $('verdict').textContent = facts.verdict;
   /* `light` is the verdict's colour. A run reconstructed from a real cluster's logs has only `passed`. */
   $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red');
-  $('judged').textContent = facts.judged;
+  $('simulated').textContent = facts.simulated ?? '';
+  $('judged').textContent = withoutLineNumbers(plainVerdict(facts.judged));
   if (facts.linkedResult) showLinkedResult(facts);
   $('notes').textContent = (facts.notes ?? []).map(note => `Note: ${note.text}`).join(' ');
   $('notes').hidden = !facts.notes?.length;
   fillExplanationList($('head'), facts.head ?? []);
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
   $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(makeResultTile));
-  $('findings').textContent = facts.findings;
+  $('findings').textContent = withoutLineNumbers(facts.findings);
   $('findings').hidden = !facts.findings;
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;
@@ -530,11 +589,12 @@ function findMarks({records, kinds}) {
   return {marks, commands, logged};
 }
 
-/* Replaces everything that depends on the run, and shows its subject. Real logs have none, and show their longest outage. */
+/* Replaces everything that depends on the run, and shows its subject. */
 function loadRun(scene, run) {
   const {facts} = run;
   pause(scene);
   origin = facts.origin ?? null;
+  facts.sentences = facts.sentences.map(withoutLineNumbers);
   TERM = facts.kraft ? 'epoch' : 'term';
   for (const word of document.querySelectorAll('[data-kraft]')) {
     word.dataset.raft ??= word.textContent;
@@ -547,10 +607,10 @@ function loadRun(scene, run) {
   resizeCanvases(scene);
   showVerdictAndResults(run);
   fillLegend(run);
+  fillChecks(run);
   fillOutageAndCampaignTables(scene);
   makeCluster(scene, target => openWhatIf(scene, target));
-  if (facts.subject) showSubject(scene);
-  else showOutage(scene, longestOutageIndex(facts), false);
+  showOpeningView(scene);
   selectEvent(scene, -1);
 }
 

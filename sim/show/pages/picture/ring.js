@@ -55,8 +55,10 @@ function addNode(ring, {name, zone}, node, angle) {
   const timer = svgElement('circle', {r: size * 7 / 6, 'stroke-width': size / 5, class: 'timer', pathLength: 1, transform: 'rotate(-90)'}, group);
   const term = svgElement('text', {class: 'term', 'font-size': Math.min(15, size * 1.1)}, group);
   if (ring.places.length - 1 > MAX_NODES_WITH_NAMES) return {group, timer, term};
-  const side = Math.abs(Math.sin(angle)) < .3 ? 0 : Math.sign(Math.sin(angle));
-  const [nameX, nameY] = pointOnRing(angle, ring.radius + size + (side ? 14 : 17)), most = side ? 7 : 10;
+  const isStacked = name.length > 7 && ring.places.length - 1 <= 7; // A long name fits only above or below its node.
+  const side = isStacked || Math.abs(Math.sin(angle)) < .3 ? 0 : Math.sign(Math.sin(angle)), most = isStacked ? 14 : side ? 7 : 10;
+  const [nameX, nameY] = isStacked ? [x + 30 * Math.sin(angle), y + (Math.cos(angle) > 0 ? -1 : 1) * (size + 15)]
+    : pointOnRing(angle, ring.radius + size + (side ? 14 : 17));
   const words = svgElement('text', {x: nameX, y: nameY - (zone && side ? 6 + 6 * Math.cos(angle) : 0), class: 'name', 'text-anchor': ['end', 'middle', 'start'][side + 1]}, ring.svg);
   words.textContent = truncateName(name, most);
   if (zone) svgElement('tspan', side ? {x: nameX, dy: 13} : {dx: 4}, words).textContent = truncateName(zone, most + 1);

@@ -27,12 +27,22 @@ function timeOfDay(us, decimals) {
 
 const formatClock = us => origin === null ? `${(us / 1e6).toFixed(4)} s` : timeOfDay(us, 3);
 
-/* Formats a time for the axis: seconds for a simulated run, or the time of day for real logs. A time of day with
- * decimals omits the hour and the minute. */
-function axisLabel(us, decimals) {
-  if (origin === null) return `${(us / 1e6).toFixed(decimals)} s`;
-  return decimals ? timeOfDay(us, decimals).slice(5) : timeOfDay(us, 0);
-}
+/* Formats a time for a table, cut to milliseconds as in the timeline. */
+const formatRowTime = us => origin === null ? `${(Math.floor(us / 1e3) / 1e3).toFixed(3)} s` : timeOfDay(us, 3);
+
+/* Formats a time for the axis: seconds for a simulated run, or the time of day for real logs. */
+const axisLabel = (us, decimals) => origin === null ? `${(us / 1e6).toFixed(decimals)} s` : timeOfDay(us, decimals);
+
+/* Spells out the terminal's short words for a run that broke no rule. */
+const plainVerdict = words => words
+  .replace(/(^|; )safe(?=,| \()/, '$1no safety rule was broken')
+  .replace(/, (Raft is )?live(?=,)/, (_, raft) => `, a ${raft ? 'Raft ' : ''}leader was elected whenever possible`);
+
+/* Removes references to the scenario file, which only the playground shows. */
+const withoutLineNumbers = words => inPlayground || origin !== null ? words : words.replace(/ \(lines? \d[\d, and]*\)/g, '');
+
+/* Real logs may show a campaign and its result, but not its votes. */
+const areVotesUnknown = ({votes, needs, won}) => origin !== null && (!votes.length || (won && votes.length < needs));
 
 /* Maps raftsim's reasons for a failed campaign to the wording in the candidate's label. */
 const FAILURES = {'log older': 'its log lacks entries', 'priority lower': 'its priority is lower'};
@@ -40,6 +50,7 @@ const FAILURES = {'log older': 'its log lacks entries', 'priority lower': 'its p
 /* Returns wordings of the votes that a candidate got and needed, roughly from longest to shortest. */
 function campaignLabels({facts}, campaign) {
   const {node, prevote, term, votes, voters, needs, won, failure} = campaign, MANY = 5;
+  if (areVotesUnknown(campaign)) return prevote ? ['asks for pre-votes', 'pre-vote'] : ['asks for votes', 'vote'];
   const others = votes.filter(voter => voter !== node).map(voter => facts.nodes[voter - 1].name);
   const from = !others.length ? 'only its own'
     : `its own + ${others.length < MANY ? others.join(' + ') : `${others.length} others`}`;
@@ -126,7 +137,7 @@ function messageLabels(run, arrival) {
 /* Returns a name such as "outage 2 of 3". Each kind of outage is numbered separately, and the startup is not
  * counted. */
 function outageName({outages, partitions}, i) {
-  const kindOf = outage => outage.stall ? "producers' stall" : outage.partitions ? 'partition outage'
+  const kindOf = outage => outage.story ? 'broker event' : outage.stall ? "producers' stall" : outage.partitions ? 'partition outage'
     : partitions?.controller ? 'controller outage' : 'outage';
   const alike = outages.filter(outage => !outage.startup && kindOf(outage) === kindOf(outages[i]));
   return outages[i].startup ? 'start-up' : `${kindOf(outages[i])} ${alike.indexOf(outages[i]) + 1} of ${alike.length}`;
@@ -141,6 +152,7 @@ function outageLength(facts, {at, end, length, partitions}) {
 /* Returns the wordings of an outage that have its cause, and those that have only its length. */
 function outageLabels(run, outage) {
   const {end, cause, partitions, stall, state} = outage;
+  if (outage.story) return {causes: [outage.fenced ? `${cause} for ${outageLength(run.facts, outage)}` : cause], lengths: [cause]};
   /* If real logs show no end of the outage, state no duration: a node whose log is missing may have become leader. */
   if (origin !== null && end === null) return {causes: [`${cause}; no leader is logged after it`], lengths: ['no leader is logged']};
   const long = outageLength(run.facts, outage);
