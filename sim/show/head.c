@@ -129,9 +129,9 @@ static void add_what_ran(const struct head *head, enum doc_format format, struct
         return;
     }
     const struct setup setup = describe_setup(scenario);
-    ADD_ROW(
-        rows, "system",
-        str("%s, simulated%s", describe_cluster(scenario), IF(*head->ran, " with %s", head->ran)));
+    ADD_ROW(rows, "system",
+            str("%s, simulated%s", describe_system_and_size(scenario),
+                IF(*head->ran, " with %s", head->ran)));
     ADD_ROW(rows, "settings", setup.settings);
     ADD_ROW(rows, "network", setup.network);
     ADD_ROW(rows, *setup.topics ? "topics" : "clients", JOIN("; ", setup.topics, setup.clients));

@@ -3,7 +3,7 @@
 #include "sim/scenario/system_title.h"
 #include "sim/show/amounts.h"
 
-const char *describe_cluster(const struct scenario *scenario)
+const char *describe_system_and_size(const struct scenario *scenario)
 {
     uint32_t voters = raft_set_count(&scenario->members.voters);
     const char *system = scenario->nodes[1].backend.build ? "Your Raft library"

@@ -11,7 +11,7 @@ struct setup {
 struct setup describe_setup(const struct scenario *scenario);
 
 /* Returns the real system and its size, such as "ClickHouse Keeper, 5 nodes". */
-const char *describe_cluster(const struct scenario *scenario);
+const char *describe_system_and_size(const struct scenario *scenario);
 /* Returns a remark if all clients stop before a fault begins, so that their wait misses it. */
 const char *describe_early_client_stop(const struct scenario *scenario);
 

@@ -8,13 +8,13 @@ print_sweep_total()
         awk '/TOTAL/ { print $3, $4, $5, $6 } /\[/ { gsub(/[][,]/, ""); print }' | xargs
 }
 # Prints the same values as print_sweep_total, from the last total row of an HTML report. Arguments: HTML file.
-# A report has no column for a p99.9 that is unknown.
+# A report has no column for a p99.9 that is unknown, nor for a p99 that repeats the maximum.
 print_report_total()
 {
     local row
     row=$(grep '<tr class="total">' "$1" | tail -n 1)
     {
-        sed -E 's/<small>[^<]*//g; s/<[^>]*>/ /g' <<<"$row" | awk '{ print $3, $4, $5, NF == 6 ? "-" : $6 }'
+        sed -E 's/<small>[^<]*//g; s/<[^>]*>/ /g' <<<"$row" | awk '{ print $3, $4, $5, NF <= 6 ? "-" : $6 }'
         grep -oE '[0-9.]+ to [0-9.]+' <<<"$row" | sed 's/ to//'
     } | xargs
 }
