@@ -590,7 +590,9 @@ static void add_broker_events(const struct drawing *drawing, cJSON *outages)
             continue;
         struct str_scope scope = str_scope_begin();
         const struct fact *end = event->fenced ? event->back : event->at;
-        const char *what = event->fenced ? "fenced" : "lost its partitions";
+        const char *what = event->exit     ? "shut down and fenced"
+                           : event->fenced ? "fenced"
+                                           : "lost its partitions";
         ADD_ITEM(outages,
                  OBJECT(KEY("broker", json_node(drawing, member_of_broker(event->broker))),
                         KEY("fenced", event->fenced),

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/base/base.h"
-#include "sim/base/text.h"
+#include "sim/base/paths.h"
 #include "sim/scenario/preset.h"
 
 /* A preset that is not listed has the name of its system. */

@@ -6,6 +6,7 @@
 #include "sim/scenario/system_title.h"
 #include "sim/show/fault_words.h"
 #include "sim/show/names.h"
+#include "sim/show/objectives.h"
 #include "sim/show/terminal/page.h"
 
 static const char *simulated_system(const struct scenario *scenario)
@@ -26,7 +27,11 @@ static const char *check_meaning(const struct expectation *check)
         return "a leader is elected whenever a healthy majority is connected";
     struct metric_ref ref;
     struct suggestion nearest = {0};
-    return check->metric && metric_resolve(check->metric, &ref, &nearest) ? ref.metric->help : "";
+    if (!check->metric || !metric_resolve(check->metric, &ref, &nearest))
+        return "";
+    if (ref.startup) /* the help describes a failover */
+        return "measured on the first election";
+    return str("%.*s", (int)strcspn(ref.metric->help, ";"), ref.metric->help);
 }
 
 static cJSON *check_json(const struct expectation_result *result)
@@ -42,6 +47,14 @@ static cJSON *check_json(const struct expectation_result *result)
                   KEY("got", result->got_text));
 }
 
+static cJSON *objective_json(const struct objective_answer *answer)
+{
+    return OBJECT(KEY("result", objective_answer_word(answer)),
+                  KEY("name", str("objective: %s", answer->objective->text)),
+                  KEY("meaning", check_meaning(answer->objective)),
+                  KEY("wanted", answer->limit->text), KEY("got", objective_value_text(answer)));
+}
+
 void add_system_and_checks_json(const struct run *run, cJSON *tree)
 {
     ADD_KEYS(tree, KEY("simulated", str("One simulated run of %s, not a measurement of real "
@@ -50,6 +63,9 @@ void add_system_and_checks_json(const struct run *run, cJSON *tree)
     cJSON *list = cJSON_AddArrayToObject(tree, "checks");
     for (uint32_t i = 0; i < run->finding_count; i++)
         ADD_ITEM(list, check_json(&run->findings[i]));
+    const struct objective_answers answers = run_objectives(run);
+    for (uint32_t i = 0; i < answers.count; i++)
+        ADD_ITEM(list, objective_json(&answers.items[i]));
 }
 
 static const char *nodes_phrase(const struct scenario *scenario, const struct raft_set *nodes)

@@ -148,7 +148,7 @@ function drawOutagePhases(scene, outage) {
     const isEstimate = i === 0 && outage.estimated; // Real logs may not show when the outage began.
     const at = visibleRange(scene, from, to), long = isEstimate ? '' : formatDuration(to - from);
     from = to;
-    if (!at) return;
+    if (!at || long === '0 ms') return;
     const on = fillBox(scene, i % 2 ? 'part' : 'part-2', [at[0], y, Math.max(1, at[1] - at[0] - 1), ROW - 1]);
     const full = `${long} ${words}`.trim(), label = {texts: [full], ys: [y + 12], colour: 'ink'};
     const inside = {...label, x: (at[0] + at[1]) / 2, align: 'center', within: at, on};
@@ -245,7 +245,9 @@ function drawSymptomRow(scene, {shapes}, y) {
     if (to < past + 1) continue;
     past = to;
     const next = Math.min(size.width, shapes[i + 1] ? timeToX(scene, shapes[i + 1].at) : Infinity);
-    free = drawLabelledBar(scene, words, [from, y, to, y + ROW - 1], [free, next],
+    scene.g.font = PLAIN;
+    const label = labelWidth(scene.g, words) > next - free ? /waited ([\d.]+ \w+)/.exec(words)?.[1] ?? words : words;
+    free = drawLabelledBar(scene, label, [from, y, to, y + ROW - 1], [free, next],
       {bar: 'precandidate', thin: 'candidate', edge: at >= scene.from && 'bad', words: 'ink'});
     scene.hits.push({box: [from - 2, y, to + 5, y + ROW], say: `${formatClock(at)}: ${words}`});
   }

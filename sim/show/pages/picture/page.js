@@ -95,11 +95,13 @@ function showFurtherOutage(scene, shown) {
   $('also').parentElement.hidden = !other;
   if (!other) return;
   $('also-told').textContent = `Also: ${outageLabels(scene.run, other).causes[0]}`;
-  fillTimeline(scene, $('also'), other.told);
+  const toldUntil = Math.max(...shown.map(({what}) => parseTime(what) ?? 0).filter(time => time < other.at)), isNew = ({what}) => (parseTime(what) ?? Infinity) > toldUntil;
+  fillTimeline(scene, $('also'), other.told.filter(row => isNew(row) && !shown.some(({text}) => text === row.text)));
 }
 
 function fillTimeline(scene, list, rows) {
   fillExplanationList(list, rows);
+  list.classList.toggle('of-logs', origin !== null);
   for (const label of list.querySelectorAll('b')) {
     const time = parseTime(label.textContent);
     if (time !== null) label.replaceChildren(element('button', label.textContent, {className: 'link', onclick: () => showRowTime(scene, time)}));
@@ -503,6 +505,7 @@ function showVerdictAndResults({facts}) {
   $('notes').hidden = !facts.notes?.length;
   fillExplanationList($('head'), facts.head ?? []);
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
+  if (facts.faults.length && facts.faults.every(({harmless}) => harmless)) $('head').querySelector('.faults')?.replaceChildren('actions');
   $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(makeResultTile));
   $('findings').textContent = withoutLineNumbers(facts.findings);
   $('findings').hidden = !facts.findings;
