@@ -83,7 +83,10 @@ static void explain_identical_runs(const struct compare_report *report, struct h
                       : repeated.count
                           ? str("B changes nothing: A already has %s.", strs_and(repeated))
                           : NO_CHANGE ".";
-    head->judgement.reason = str("%s %s", why, head->judgement.reason);
+    const char *reason = head->judgement.reason, *lead_in = "B is not significantly worse, but ";
+    if (starts_with(reason, lead_in) && !head->judgement.deciding_length)
+        reason = str_capital(reason + strlen(lead_in));
+    head->judgement.reason = str("%s %s", why, reason);
     head->judgement.deciding_length += head->judgement.deciding_length ? strlen(why) + 1 : 0;
 }
 
