@@ -67,7 +67,7 @@ expect "a leader that pauses briefly is reported" 1 "$program" report "$folder/c
 read_page resumed
 tells "a curve that would be almost vertical is a sentence" "In every run, client.wait_ms was between"
 tells "no phases of the cold start stand in for those of a failover" "No outage ended in an election"
-holds "  in a table or a chart" eval '! grep -qE "at the start, n =|phases.svg" "$folder/resumed/index.html"'
+holds "  in a table or a chart" eval '! grep -qE "at the start, in ms, n =|phases.svg" "$folder/resumed/index.html"'
 tells "runs that do not differ get a sentence instead of dots" "In every run, the longest outage was 700 ms."
 
 plan acks '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "kraft"}}, "topics": [{"name": "pay", "partitions": 1, "replication_factor": 3}],

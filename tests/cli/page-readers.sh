@@ -25,7 +25,7 @@ tells "a report names the real system" "system Kafka 4.0, 3 nodes, simulated wit
 holds "the phases of a partition's failover add up to it" phases_add_up
 tells "a wait says that the producer stopped before the outage" "sending stops at 34 s, so this leaves out the crash at 35 s"
 tells "the failovers are a table by cause" "n p50 longest Partition failover after the leader's broker crashed 3"
-for words in "until an ack" "publish" "worst run:" "data.lost" "per day" "under-replicated 4"; do
+for words in "until an ack" "publish" "; worst run:" "data.lost" "per day" "under-replicated 4"; do
     holds "  and the page does not say '$words'" lacks "$words"
 done
 

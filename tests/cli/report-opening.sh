@@ -36,7 +36,7 @@ holds "  and shows those times once" test "$(charts | grep -cE 'verdict|distribu
 holds "  but saves the other charts" test -s "$folder/page/objectives.svg" -a -s "$folder/page/histogram.svg"
 holds "  and dashes the curve that lies on top" grep -q 'with lines .* dt (' "$folder/page/distribution.gp"
 page report "$folder/raft.json" --runs 3 --objective 'failover_ms<=9s' --objective 'client.wait_ms<=100ms'
-holds "a missed objective opens the report" opens_with verdict 'client.wait per run (' '100ms: missed'
+holds "a missed objective opens the report" opens_with verdict 'client wait per run (' '100ms: missed'
 page report "$folder/raft.json" --runs 3 --set 'expect={"terms.begun": "<= 1"}'
 holds "a failed check with one value is a sentence" states_one_value 'terms.begun was 2' 'terms.begun per run' 'limit <= 1' 'p50 2'
 holds "  and has the first card" grep -qzP '(?s)class="tiles".{1,80}Check.{1,80}terms.begun.{1,80}3 of 3 runs' "$folder/page/index.html"

@@ -29,7 +29,7 @@ plan controller '{"duration": "25s", "cluster": {"nodes": 6, "controllers": 3, "
 
 page "a follower's isolation meets an objective" report "$folder/follower.json" --runs 4 --objective 'client.wait_ms<=3s'
 tells "the objective comes first" "first card: Objective client.wait_ms <= 3s" "first chart: Objective: client.wait_ms <= 3s"
-holds "  and no table or chart is about the cold start" eval 'lacks "at the start, n =" && ! shows distribution'
+holds "  and no table or chart is about the cold start" eval 'lacks "at the start, in ms, n =" && ! shows distribution'
 holds "  and the timeline replaces a flat chart of terms" eval 'shows timeline && ! shows terms'
 
 page "it passes without an objective" report "$folder/follower.json" --runs 4
@@ -42,7 +42,7 @@ holds "  and the timeline has the run with that wait" grep -q "The longest wait,
 holds "a sweep that meets its objective offers no run to explain" lacks " explain "
 
 page "it passes without a fault" report "$folder/follower.json" --runs 4 --set 'timeline=[]'
-tells "only then does the cold start come first" "first card: Convergence" "first chart: First election" "at the start, n ="
+tells "only then does the cold start come first" "first card: Convergence" "first chart: First election" "at the start, in ms, n ="
 
 page "it passes with a fault that outlasts the cold start" report "$folder/follower.json" --runs 4 \
     --set 'timeline=[{"at": "0s", "do": "isolate", "node": "n1", "for": "8s"}]'

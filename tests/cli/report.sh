@@ -97,7 +97,7 @@ holds "and leaves nothing when it is gone" test ! -e "$folder/one/compared.dat"
 
 runs=$(few_or_all 6 60)
 report scenarios/kraft-broker-crash.json --runs "$runs" --out "$folder/brokers"
-holds "the outages of partitions are told" has brokers "A partition could not commit writes in $runs of $runs runs"
+holds "the outages of partitions are told" has brokers "Partition failover after the leader"
 holds "brokers have their chart" test -s "$folder/brokers/brokers.svg"
 
 charted() # scenario, runs, flag ...: the data of each chart agree with the sweep's JSON

@@ -82,8 +82,8 @@ static void add_convergence_rows(struct side_by_side *table, bool partitions)
                                             : &sides[side]->convergence,
                                  table->has_p99);
     }
-    add_row(table, has_topics(table) ? leader_kind_label(table, partitions) : when, times[0],
-            times[1]);
+    bool names_leader = has_topics(table) && (partitions || !both_cold);
+    add_row(table, names_leader ? leader_kind_label(table, partitions) : when, times[0], times[1]);
     if (!partitions && table->sides[0]->resumed + table->sides[1]->resumed)
         add_row(table, "same leader resumed", str_counted(table->sides[0]->resumed, "time"),
                 str_counted(table->sides[1]->resumed, "time"));
