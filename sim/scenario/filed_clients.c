@@ -236,18 +236,6 @@ const struct filed_client *filed_client_at(const struct filed_clients *clients, 
     return NULL;
 }
 
-uint64_t filed_clients_longest_timeout_ns(const struct filed_clients *clients)
-{
-    uint64_t longest_ms = 0;
-    for (uint32_t i = 0; clients && i < clients->count; i++)
-        for (uint32_t k = 0; k < clients->items[i].key_count; k++) {
-            const struct filed_key *one = &clients->items[i].keys[k];
-            if (strcmp(one->key, "timeout") == 0) /* The value is such as "5000ms", in quotes. */
-                longest_ms = max_u64(longest_ms, strtoull(one->json + 1, NULL, 10));
-        }
-    return longest_ms * NS_PER_MS;
-}
-
 const char *filed_client_group(const char *group, uint32_t index)
 {
     return index ? str("%s.%u", group, index + 1) : group;

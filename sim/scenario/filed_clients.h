@@ -51,8 +51,6 @@ uint32_t filed_clients_count(const struct filed_clients *clients, const char *pa
 /* Returns the one at this index among them, or NULL. `clients` may be NULL. */
 const struct filed_client *filed_client_at(const struct filed_clients *clients, const char *part,
                                            uint32_t index);
-/* Returns the longest request.timeout.ms that a file gives, or 0. `clients` may be NULL. */
-uint64_t filed_clients_longest_timeout_ns(const struct filed_clients *clients);
 /* Returns the group of the consumer that the file at this index makes from one in `group`. */
 const char *filed_client_group(const char *group, uint32_t index);
 

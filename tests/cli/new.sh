@@ -23,7 +23,7 @@ expect "a Kafka zone that loses power" 0 "$program" run "$folder/faults/kraft-zo
 tells "  stalls producers for their request timeout: the fault does not end first" "orders/0: 30 s without an acknowledgement"
 generate_scenario --preset kraft --brokers 4 --zones 3 --rtt 30ms,70ms,100ms --fault partition
 expect "a producer that tries a cut-off broker twice" 0 "$program" run "$folder/new.json" --seed 110
-tells "  waits for both timeouts before the partition heals" "clients waited up to 60"
+tells "  waits for both timeouts before the partition heals, which is a warning" "WARN" "clients waited up to 60"
 expect "the zone of a Raft cluster holds the leader in every run" 0 "$program" test \
     "$folder/faults/kubeadm-zone.json" --runs "$(few_or_all 100 400)"
 expect "a rolling restart of Kafka waits for no session to end" 0 "$program" run \

@@ -65,7 +65,7 @@ if beyond_sample; then
     holds "a comparison of two files names the second without its folder" has files/index.html "B: formula.json"
     holds "  and reveals no other folder" hides_paths files
     expect "Kafka's standard faults warn" 0 "$program" test --preset kraft-4.1 --only crash,one-way,full-restart --runs 2 --jobs 1
-    tells "  and count each row with a warning" "has a warning under 2 of 3 faults (1 as expected)."
+    tells "  and count each row with a warning" "has a warning under 2 of 3 faults (1 as expected)"
     expect "a comparison on Kafka writes a page" 0 write brokers compare scenarios/kraft-zone-lost.json --set disk.fsync=9ms --runs 10
     holds "  whose tables agree with its CSV" agrees changes brokers
     "$program" new --preset kraft-4.3 --zones 3 --fault zone >"$folder/zone.json"

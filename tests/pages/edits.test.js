@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {withChange, withValue} from '../../sim/show/pages/playground/edits.js';
+import {exampleRemovals} from '../../sim/show/pages/playground/examples.js';
 
 const parse = text => JSON.parse(text.replace(/\/\*.*?\*\/|\/\/.*/g, ''));
 const comments = text => text.match(/\/\*.*?\*\/|\/\/.*/g);
@@ -23,3 +24,11 @@ for (const text of ['{"a": 1, "until": 1}', '{"a": 1, "until": {"b": 2}, "timeli
       assert.deepEqual(comments(edited), comments(text));
     });
 }
+
+test("a change to an example removes the example's description and checks, and keeps those of the user", () => {
+  const example = {name: 'one', description: 'old', expect: {a: 1, b: 2}, sweep: {expect: {c: 3}}};
+  const removed = changes => exampleRemovals(JSON.stringify({...example, ...changes}), [JSON.stringify(example)]).edits.map(String);
+  assert.deepEqual(removed({}), ['expect', 'sweep,expect', 'description']);
+  assert.deepEqual(removed({description: 'mine', expect: {a: 1, b: 5}}), ['expect,a', 'sweep,expect']);
+  assert.deepEqual(removed({name: 'mine'}), []);
+});

@@ -151,3 +151,29 @@ playgroundTest('the browser asks before it drops typed settings, or an edit that
   await page.evaluate(() => { Storage.prototype.setItem = () => { throw new DOMException('full'); }; });
   assert.equal(await asksBeforeLeaving(page), true);
 });
+
+playgroundTest('a draft is stored only while the page is hidden, and does not replace a link that is opened later', {}, async page => {
+  const setHidden = value => page.evaluate(hidden => {
+    Object.defineProperty(document, 'hidden', {value: hidden, configurable: true});
+    document.dispatchEvent(new Event('visibilitychange'));
+  }, value);
+  await replaceText(page, INVALID);
+  await setHidden(true);
+  assert.match(await stored(page), /durashun/);
+  await setHidden(false);
+  assert.doesNotMatch(await stored(page), /durashun/);
+  await asksBeforeLeaving(page);
+  assert.doesNotMatch(await stored(page), /durashun/);
+  await page.addInitScript(link => { if (window === top) history.replaceState(null, '', link); }, linkTo(VALID));
+  await page.reload();
+  assert.equal(await editorText(page), VALID);
+});
+
+playgroundTest('going back to the table leaves the editor alone', {}, async page => {
+  for (const view of ['cluster-test', 'simulation']) await page.locator(`#show-${view}`).click();
+  await replaceText(page, INVALID);
+  await page.goBack();
+  await waitForView(page, 'cluster-test');
+  await page.locator('#show-simulation').click();
+  assert.equal(await editorText(page), INVALID);
+});

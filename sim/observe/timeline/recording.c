@@ -106,17 +106,24 @@ static struct excerpts ranges_around_longest_outages(const struct recording *rec
     return excerpts;
 }
 
-static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
+static bool excerpts_overlap(const struct excerpts *excerpts, struct interval period)
 {
     for (uint32_t i = 0; i < excerpts->count; i++)
-        if (at_ns >= excerpts->items[i].from_ns && at_ns <= excerpts->items[i].to_ns)
+        if (period.to_ns >= excerpts->items[i].from_ns &&
+            period.from_ns <= excerpts->items[i].to_ns)
             return true;
     return false;
 }
 
-bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns)
+static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
 {
-    return at_ns >= recording->whole_from_ns || excerpts_contain(&recording->excerpts, at_ns);
+    return excerpts_overlap(excerpts, (struct interval){at_ns, at_ns});
+}
+
+bool recording_is_complete_within(const struct recording *recording, struct interval period)
+{
+    return period.to_ns >= recording->whole_from_ns ||
+           excerpts_overlap(&recording->excerpts, period);
 }
 
 /* Removes the trace events marked as dropped. Returns true if there were any; the indexes in the

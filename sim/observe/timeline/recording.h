@@ -78,9 +78,9 @@ void recording_open(void *recording, const struct cluster_state *cluster);
 /* Call this after the run. It flags the trace events in `evidence`, which prove a safety violation.
  * It drops events that do not fit on the HTML page, and links each remaining event to its cause. */
 void recording_finish(struct recording *recording, const struct record *evidence, size_t count);
-/* Returns true if the recording still has all routine traffic (heartbeats and data) at this
- * time. */
-bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns);
+/* Returns true if the recording still has all routine traffic (heartbeats and data) at some
+ * instant of the period. */
+bool recording_is_complete_within(const struct recording *recording, struct interval period);
 void recording_close(struct recording *recording);
 /* Sets the main and secondary cause (`cause` and `besides`) of every stored trace event. */
 void recording_link_event_causes(struct recording *recording);

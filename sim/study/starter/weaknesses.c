@@ -28,7 +28,11 @@ static const struct weakness {
     {"rejoin", "long-outage", "etcd-3.4 swarm"},
     {"zone", "long-outage", "chronik-2.2.3"},
     /* The client may time out at each node of the zone. */
-    {"zone", "client-outage", "paper logcabin openraft"},
+    {"zone", "client-outage", "paper logcabin openraft kraft*"},
+    /* A producer may try a silent broker twice, and wait for two request timeouts. */
+    {"power", "client-outage", "kraft*"},
+    {"pause", "client-outage", "kraft*"},
+    {"partition", "client-outage", "kraft*"},
 };
 
 /* Settings, another client or a smaller cluster may cause the same harms for reasons of their

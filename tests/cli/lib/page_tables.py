@@ -161,6 +161,7 @@ def check_links():
         for link in links:
             target = (copy / unquote(html.unescape(link))).resolve()
             assert target.is_relative_to(copy.resolve()) and target.stat().st_size, link
+            assert not link.endswith(".html") or not re.search("(^|[ '])/", run_at(link)["replay"]), f"{link} reveals a folder"
             if link.endswith(".html") and (origin := run_at(link).get("linkedFrom")):
                 assert (target.parent / origin["path"]).samefile(copy / "index.html"), link
         assert {copy / link for link in links} >= set(copy.glob("runs/*.html")), "a run's page has no link"

@@ -87,6 +87,16 @@ static void store_node_state_if_changed(struct states *states, const struct clus
     states->items[states->count++] = *latest = state;
 }
 
+/* Returns the period for which state `index` holds. A node's last state holds for an instant. */
+static struct interval period_of_state(const struct states *states, size_t index)
+{
+    const struct picture_state *state = &states->items[index];
+    for (const struct picture_state *next = state + 1; next < states->items + states->count; next++)
+        if (next->node == state->node)
+            return (struct interval){state->at_us * NS_PER_US, next->at_us * NS_PER_US};
+    return (struct interval){state->at_us * NS_PER_US, state->at_us * NS_PER_US};
+}
+
 /* Saves space by merging consecutive states of a node that differ only in timer and log. The merged
  * state omits those fields. Merges only in the periods for which the event recording has discarded
  * heartbeats and data messages. */
@@ -97,7 +107,7 @@ static void merge_routine_states(struct states *states, uint32_t node_count)
     for (size_t i = 0; i < states->count; i++) {
         struct picture_state state = states->items[i];
         if (is_routine_change(&before[state.node], &state) &&
-            !recording_is_complete_at(states->recording, state.at_us * NS_PER_US)) {
+            !recording_is_complete_within(states->recording, period_of_state(states, i))) {
             if (before[state.node].left_out)
                 continue;
             state.left_out = true;
