@@ -156,6 +156,7 @@ playgroundTest('a draft is stored only while the page is hidden, and does not re
   const setHidden = value => page.evaluate(hidden => {
     Object.defineProperty(document, 'hidden', {value: hidden, configurable: true});
     document.dispatchEvent(new Event('visibilitychange'));
+    delete document.hidden;
   }, value);
   await replaceText(page, INVALID);
   await setHidden(true);
