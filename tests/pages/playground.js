@@ -57,15 +57,16 @@ export async function replaceText(page, scenario) {
   await page.keyboard.insertText(scenario);
 }
 
-/* Finds the text `old` with the editor's search, and types `words` in its place. */
-export async function typeOver(page, old, words) {
+/* Finds the text `old` with the editor's search, and types `words` in its place. `atOnce` makes that one undo step
+ * however slow the machine is: the editor starts a new step after a pause. */
+export async function typeOver(page, old, words, {atOnce = false} = {}) {
   await page.locator('.cm-content').click();
   await page.keyboard.press('Control+Home');
   await page.keyboard.press('Control+f');
   await page.keyboard.type(old);
   await page.keyboard.press('Enter');
   await page.keyboard.press('Escape');
-  await page.keyboard.type(words);
+  await (atOnce ? page.keyboard.insertText(words) : page.keyboard.type(words));
 }
 
 export async function goToTime(page, time) {

@@ -39,7 +39,7 @@ async function openRow(page, number) {
 playgroundTest('opening a row or an example can be undone, and the row stays out of the address', {}, async page => {
   await replaceText(page, INVALID);
   const row = await openRow(page, 0);
-  await typeOver(page, '"seed"', '   "seed"');
+  await typeOver(page, '"seed"', '   "seed"', {atOnce: true});
   const editedRow = await editorText(page), otherRow = await openRow(page, 1);
   assert.equal(page.url(), PAGE);
   await page.locator('#shipped').selectOption('split-vote');
