@@ -42,6 +42,12 @@ def mismatched_subject(facts: Json) -> Iterator[str]:
         yield f"{subject} is not the failover in: {facts['judged']}"
 
 
+def endless_outage_of_subject(facts: Json) -> Json:
+    """The page marks an outage that never ended by its own bar. The plot's mark begins with the period."""
+    return next(({"at": one["at"], "end": facts["end"], "words": f" s to {facts['end'] // 1000 / 1000:.3f} s"}
+                 for one in facts["outages"] if one["end"] is None and one["at"] == facts["subject"]["at"]), {})
+
+
 @law("limit", "harm", *FEATURES)
 def reason_is_drawn(case: Case) -> Iterator[str]:
     """Every wait and loss is a shape. If the reason names trouble, both pictures mark a period that is long enough."""
@@ -58,6 +64,7 @@ def reason_is_drawn(case: Case) -> Iterator[str]:
     if facts["verdict"] == "PASS" or not TROUBLE.search(reason):
         return
     case.count("limit" if "_ms was" in reason else "harm", scenario)
+    focus = focus or endless_outage_of_subject(facts)
     if not focus:
         yield f"nothing marks: {reason}"
         return
