@@ -315,7 +315,7 @@ function outageRows(facts) {
  * longer, because it merges waits that overlap. */
 function waitRows(facts) {
   return (facts.symptoms ?? []).filter(row => !repeatsOutages(row, facts)).flatMap(({name, shapes}) => shapes
-    .filter(({at, end}) => end > at && !facts.outages.some(outage => outage.stall && outage.at === at && outage.end === end))
+    .filter(({at, end}) => end > at && !facts.outages.some(outage => outage.stall && outage.at === at && end - outage.end < (end - at) / 100))
     .map(({at, end, words}) => [at, `at=${at}us`, formatRowTime(at), name === 'failed' ? `${words}, until ${formatRowTime(end)}` : words]));
 }
 
