@@ -44,7 +44,7 @@ expect "a study misses its second objective" 1 "$program" report "$folder/crash.
 read_page study
 holds "and opens with that objective" first_chart_is "failover_ms <= 500ms"
 holds "whose bars name the parameter" grep -q 'network loss = 5%' "$folder"/study/*-objective-2.dat
-tells "the head says which row it describes" "10 seeds per row. With network loss = 0:"
+tells "the head says which row it describes" "10 seeds per row; these lines describe the row with network loss = 0"
 
 expect "a study's rows differ in nothing that matters" 1 "$program" report "$folder/crash.json" --runs 4 --matrix duration=30s,31s \
     --set 'clients[0].timeout=200ms' --objective 'client.failed_share<=0.1%' --objective 'leader_changes<=0' --out "$folder/same"
@@ -67,7 +67,7 @@ expect "a leader that pauses briefly is reported" 1 "$program" report "$folder/c
 read_page resumed
 tells "a curve that would be almost vertical is a sentence" "In every run, client.wait_ms was between"
 tells "no phases of the cold start stand in for those of a failover" "No outage ended in an election"
-holds "  in a table or a chart" eval '! grep -qE "at the start, n =|phases.svg" "$folder/resumed/index.html"'
+holds "  in a table or a chart" eval '! grep -qE "at the start, in ms, n =|phases.svg" "$folder/resumed/index.html"'
 tells "runs that do not differ get a sentence instead of dots" "In every run, the longest outage was 700 ms."
 
 plan acks '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "kraft"}}, "topics": [{"name": "pay", "partitions": 1, "replication_factor": 3}],

@@ -36,7 +36,7 @@ holds "  and shows those times once" test "$(charts | grep -cE 'verdict|distribu
 holds "  but saves the other charts" test -s "$folder/page/objectives.svg" -a -s "$folder/page/histogram.svg"
 holds "  and dashes the curve that lies on top" grep -q 'with lines .* dt (' "$folder/page/distribution.gp"
 page report "$folder/raft.json" --runs 3 --objective 'failover_ms<=9s' --objective 'client.wait_ms<=100ms'
-holds "a missed objective opens the report" opens_with verdict 'client.wait per run (' '100ms: missed'
+holds "a missed objective opens the report" opens_with verdict 'client wait per run (' '100ms: missed'
 page report "$folder/raft.json" --runs 3 --set 'expect={"terms.begun": "<= 1"}'
 holds "a failed check with one value is a sentence" states_one_value 'terms.begun was 2' 'terms.begun per run' 'limit <= 1' 'p50 2'
 holds "  and has the first card" grep -qzP '(?s)class="tiles".{1,80}Check.{1,80}terms.begun.{1,80}3 of 3 runs' "$folder/page/index.html"
@@ -50,11 +50,11 @@ holds "lost records open the report" opens_with verdict 'data.lost per run'
 holds "  whose chart of epochs names the controller" grep -q 'over time: controller' "$folder/page/terms.gp"
 page report "$folder/kafka.json" --runs 2 --set cluster.raft.preset=chronik --set elector.rules=chronik-2.2.3 \
     --set 'timeline=[]' --set 'clients=[]' --set duration=90s
-holds "churn of partitions is not drawn as Raft's" states_one_value 'partition.elections was' 'partition.elections per run'
+holds "churn of partitions is not drawn as Raft's" states_one_value 'that the controller decided: ' 'partition.elections per run'
 page report "$folder/kafka.json" --runs 2 --set 'clients[0].produce.acks=all' --set duration=60s --set 'topics[0].unclean_leader_election=true' \
     --set cluster.raft.pre_vote=false --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:orders/0", "for": "35s"}]'
-holds "nor is a partition's outage" states_one_value 'partition.longest_outage_ms was' 'partition.longest_outage per run (s)'
-holds "  and the head names the risky settings" grep -q 'no pre-vote; unclean elections for' "$folder/page/index.html"
+holds "nor is a partition's outage" states_one_value 'its leader waited for followers: ' 'partition.longest_outage per run (s)'
+holds "  and the head names the risky settings" grep -qz 'no pre-vote;.*unclean elections for' "$folder/page/index.html"
 
 "$program" baseline save "$folder/raft.json" --runs 30 >"$folder/out"
 page test "$folder/raft.json" --runs 30 --set election-timeout=1500

@@ -60,9 +60,9 @@ holds "which a browser can read without a network" sound one
 holds "the runs with the longest outages are drawn, and linked" linked one
 holds "it begins with the verdict" has one "<strong>PASS</strong> <span>every check passed, and no harm was found in 600 runs"
 holds "above a line that names the cluster" \
-    sh -c "grep '<dt>ran<' '$folder/one/index.html' | grep -qF '5 nodes, preset etcd-3.5'"
+    sh -c "grep '<dt>system<' '$folder/one/index.html' | grep -qF 'etcd 3.5, 5 nodes'"
 holds "the chart of terms says why it highlights a run" grep -q 'longest outage, seed [0-9]' "$folder/one/terms.svg"
-holds "and no chart calls it the worst, as the text calls the run with the most terms" \
+holds "and no chart calls it the worst, since no run decided the verdict" \
     sh -c "! grep -i 'worst run' '$folder'/one/*.svg"
 holds "and tells how to make it again" has one "report scenarios/leader-crash.json --seeds 1..600<"
 report $plan --seeds 1..600 --jobs 3 --out "$folder/three"
@@ -97,7 +97,7 @@ holds "and leaves nothing when it is gone" test ! -e "$folder/one/compared.dat"
 
 runs=$(few_or_all 6 60)
 report scenarios/kraft-broker-crash.json --runs "$runs" --out "$folder/brokers"
-holds "the outages of partitions are told" has brokers "A partition could not commit writes in $runs of $runs runs"
+holds "the outages of partitions are told" has brokers "Partition failover after the leader"
 holds "brokers have their chart" test -s "$folder/brokers/brokers.svg"
 
 charted() # scenario, runs, flag ...: the data of each chart agree with the sweep's JSON

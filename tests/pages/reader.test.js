@@ -73,7 +73,7 @@ test('a run with a fault of 70 s opens on its election, and has one count and on
   const [banner, ...others] = words.filter(label => /requests .*failed/.test(label));
   const [, end, count] = /to ([\d.]+) s: (\d+) requests/.exec(banner);
   assert.deepEqual(others, []);
-  assert.match(await text(page, '#outages'), new RegExp(`\\s${count} requests of the client failed, until ${end}0 s`));
+  assert.match(await text(page, '#outages'), new RegExp(`\\s${count} requests of the client failed, until ${end} s`));
 });
 
 test('messages that TCP holds during a long fault draw no fan of arrows', async () => {
@@ -112,4 +112,18 @@ test('a page from logs gives an estimated outage the same range in its text, pic
   assert.match(length, /^[\d.]+ m?s to [\d.]+ s$/);
   assert.ok((await drawnTexts(page)).some(({words}) => words.includes(length)));
   assert.ok((await rowsOf(page, '#outages')).some(row => row[1] === length));
+});
+
+test('an outage that never ended has one bar', async () => {
+  const page = await open(plotOwn('no-quorum', {duration: '20s', cluster: {nodes: 3, raft: {preset: 'etcd-3.6'}},
+    timeline: ['leader', 'follower'].map(node => ({at: '5s', do: 'crash', node}))}));
+  assert.deepEqual((await drawnTexts(page)).map(({words}) => words.replace(/: .*/, '')).filter(words => /working leader|20\.000/.test(words)),
+    ['at least 15 s without a working leader']);
+});
+
+test('a long run that opens on its slowest request has the timers and logs of that moment', async () => {
+  const flags = '--preset kraft-4.3 --brokers 12 --zones 3 --rtt 20ms --fault rolling-restart'.split(' ');
+  const page = await open(plotOwn('roll', {...JSON.parse(execFileSync(RAFTSIM, ['new', ...flags])), seed: 2}));
+  assert.doesNotMatch(await text(page, '#nodes'), /\?/);
+  assert.doesNotMatch(await text(page, '#outages'), /after 0 ms/);
 });

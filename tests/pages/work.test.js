@@ -12,6 +12,7 @@ const VALID = splitVoteWith({seed: 42}), INVALID = VALID.replace('"duration"', '
 const linkedText = async page => (await parseFragment(new URL(page.url()).hash))?.scenario;
 const waitUntilIdle = page => page.locator('#output[aria-busy=false]').waitFor({state: 'attached'});
 const waitForView = (page, view) => page.locator(`#${view}:not(.closed)`).waitFor();
+const asksBeforeLeaving = page => page.evaluate(() => !dispatchEvent(new Event('beforeunload', {cancelable: true})));
 const stored = page => page.evaluate(() => JSON.stringify([location.href, history.state, window.name, {...sessionStorage}, {...localStorage}]));
 
 async function editorText(page) {
@@ -38,7 +39,7 @@ async function openRow(page, number) {
 playgroundTest('opening a row or an example can be undone, and the row stays out of the address', {}, async page => {
   await replaceText(page, INVALID);
   const row = await openRow(page, 0);
-  await typeOver(page, '"seed"', '   "seed"');
+  await typeOver(page, '"seed"', '   "seed"', {atOnce: true});
   const editedRow = await editorText(page), otherRow = await openRow(page, 1);
   assert.equal(page.url(), PAGE);
   await page.locator('#shipped').selectOption('split-vote');
@@ -60,6 +61,23 @@ playgroundTest('opening a link in the same tab can be undone, and Back restores 
   await page.goBack();
   assert.equal(await editorText(page), INVALID);
   assert.deepEqual([await undo(page), await undo(page)], [WELCOME, INVALID]);
+});
+
+playgroundTest('settings and fields that the example or a pasted file replaced can be restored', {plain: true}, async page => {
+  const restore = page.getByRole('button', {name: 'restore what was here'});
+  const form = () => Promise.all(['Settings file', 'Voters'].map(label => field(page, label).inputValue()));
+  await page.locator('#show-cluster-test').click();
+  await field(page, 'Settings file').fill(SETTINGS);
+  await field(page, 'Voters').fill('5');
+  await page.getByRole('button', {name: 'try an example'}).click();
+  const example = await form();
+  assert.equal(example[1], '');
+  await paste(page, 'heartbeat-interval: 50\n');
+  for (const wanted of [example, [SETTINGS, '5']]) {
+    await restore.click();
+    assert.deepEqual(await form(), wanted);
+  }
+  assert.deepEqual([await restore.count(), await asksBeforeLeaving(page)], [0, true]);
 });
 
 /* ---- Back and Forward ---- */
@@ -122,8 +140,6 @@ playgroundTest('settings in the editor are not stored while the page is open, no
   assert.doesNotMatch(await page.evaluate(() => globalThis.found), new RegExp(SECRET));
 });
 
-const asksBeforeLeaving = page => page.evaluate(() => !dispatchEvent(new Event('beforeunload', {cancelable: true})));
-
 playgroundTest('the browser asks before it drops typed settings, or an edit that it refuses to store', {}, async page => {
   await replaceText(page, INVALID);
   await page.locator('#show-cluster-test').click();
@@ -134,4 +150,31 @@ playgroundTest('the browser asks before it drops typed settings, or an edit that
   await field(page, 'Settings file').clear();
   await page.evaluate(() => { Storage.prototype.setItem = () => { throw new DOMException('full'); }; });
   assert.equal(await asksBeforeLeaving(page), true);
+});
+
+playgroundTest('a draft is stored only while the page is hidden, and does not replace a link that is opened later', {}, async page => {
+  const setHidden = value => page.evaluate(hidden => {
+    Object.defineProperty(document, 'hidden', {value: hidden, configurable: true});
+    document.dispatchEvent(new Event('visibilitychange'));
+    delete document.hidden;
+  }, value);
+  await replaceText(page, INVALID);
+  await setHidden(true);
+  assert.match(await stored(page), /durashun/);
+  await setHidden(false);
+  assert.doesNotMatch(await stored(page), /durashun/);
+  await asksBeforeLeaving(page);
+  assert.doesNotMatch(await stored(page), /durashun/);
+  await page.addInitScript(link => { if (window === top) history.replaceState(null, '', link); }, linkTo(VALID));
+  await page.reload();
+  assert.equal(await editorText(page), VALID);
+});
+
+playgroundTest('going back to the table leaves the editor alone', {}, async page => {
+  for (const view of ['cluster-test', 'simulation']) await page.locator(`#show-${view}`).click();
+  await replaceText(page, INVALID);
+  await page.goBack();
+  await waitForView(page, 'cluster-test');
+  await page.locator('#show-simulation').click();
+  assert.equal(await editorText(page), INVALID);
 });

@@ -1,5 +1,5 @@
 /* Stores a run's trace events. A long run has more heartbeats and data messages than an HTML page
- * can hold, so those are kept only around the longest outages. */
+ * can hold, so those are kept only around the longest outages and waits. */
 #include "sim/observe/timeline/recording.h"
 
 #include <stdlib.h>
@@ -8,6 +8,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/user_log.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/service.h"
 
 enum { FULL = 1 << 19, PAGE_MAX = 200000 };
 
@@ -91,6 +92,11 @@ static struct excerpts ranges_around_longest_outages(const struct recording *rec
     struct excerpts excerpts = {.most = max_outages};
     for (struct outage one = {0}; outage_next(recording->run->measures, OUTAGES_OF_LEADERS, &one);)
         add_range_if_among_longest(&excerpts, (struct interval){one.from_ns, one.to_ns});
+    /* A page opens on the longest wait if an objective limits it. */
+    const struct longest_wait *waits = measures_service(recording->run->measures)->longest[0];
+    for (uint32_t i = LONGEST_LATER; i < LONGEST_COLUMNS; i++)
+        if (waits[i].ns)
+            add_range_if_among_longest(&excerpts, longest_wait_time(waits[i]));
     for (uint32_t i = 0; i < excerpts.count; i++) {
         struct interval *excerpt = &excerpts.items[i];
         uint64_t margin_ns = 100 * NS_PER_MS + interval_length_ns(*excerpt) / 4;
@@ -100,17 +106,24 @@ static struct excerpts ranges_around_longest_outages(const struct recording *rec
     return excerpts;
 }
 
-static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
+static bool excerpts_overlap(const struct excerpts *excerpts, struct interval period)
 {
     for (uint32_t i = 0; i < excerpts->count; i++)
-        if (at_ns >= excerpts->items[i].from_ns && at_ns <= excerpts->items[i].to_ns)
+        if (period.to_ns >= excerpts->items[i].from_ns &&
+            period.from_ns <= excerpts->items[i].to_ns)
             return true;
     return false;
 }
 
-bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns)
+static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
 {
-    return at_ns >= recording->whole_from_ns || excerpts_contain(&recording->excerpts, at_ns);
+    return excerpts_overlap(excerpts, (struct interval){at_ns, at_ns});
+}
+
+bool recording_is_complete_within(const struct recording *recording, struct interval period)
+{
+    return period.to_ns >= recording->whole_from_ns ||
+           excerpts_overlap(&recording->excerpts, period);
 }
 
 /* Removes the trace events marked as dropped. Returns true if there were any; the indexes in the

@@ -9,6 +9,7 @@
 #include "sim/explain/connections.h"
 #include "sim/explain/findings.h"
 #include "sim/explain/page/picture/parts.h"
+#include "sim/explain/page/picture/plain.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
 #include "sim/explain/timeline.h"
@@ -102,7 +103,7 @@ static void add_nodes_json(const struct page_source *source, cJSON *tree)
 static cJSON *fault_to_json(const struct page_source *source, const struct deed *fault)
 {
     const struct item *entry = &source->explain->page.scenario->items[fault->item];
-    return OBJECT(KEY("words", deed_text(&source->explain->page, fault)),
+    return OBJECT(KEY("words", fault_label(&source->explain->page, fault)),
                   KEY("at", microseconds_json(fault->began_ns)),
                   KEY("end", microseconds_json(deed_is_lasting(fault) ? deed_bar_end_ns(fault)
                                                                       : fault->began_ns)),
@@ -266,20 +267,34 @@ static cJSON *shape_json(uint64_t from_ns, uint64_t to_ns, const char *words)
                   KEY("words", words));
 }
 
-static bool has_outage_bar(const cJSON *tree, struct interval time)
+static bool is_time_json(const cJSON *time, uint64_t ns)
 {
-    const cJSON *outage;
-    cJSON_ArrayForEach(
-        outage, cJSON_GetObjectItem(
-                    tree, "outages")) if (cJSON_GetObjectItem(outage, "at")->valuedouble ==
-                                              (double)ns_to_us_rounded_up(time.from_ns) &&
-                                          cJSON_GetObjectItem(outage, "end")->valuedouble ==
-                                              (double)ns_to_us_rounded_up(time.to_ns)) return true;
+    return ns == NS_MAX ? cJSON_IsNull(time) : time->valuedouble == (double)ns_to_us_rounded_up(ns);
+}
+
+/* `to_ns` is NS_MAX for an outage that never ended. */
+static bool has_outage_bar(const cJSON *tree, uint64_t from_ns, uint64_t to_ns)
+{
+    for (const cJSON *one = cJSON_GetObjectItem(tree, "outages")->child; one; one = one->next)
+        if (is_time_json(cJSON_GetObjectItem(one, "at"), from_ns) &&
+            is_time_json(cJSON_GetObjectItem(one, "end"), to_ns))
+            return true;
     return false;
 }
 
+/* Returns true if an outage's bar shows all that a mark of the focus would. */
+static bool is_focus_on_bar(const struct page_source *source, const cJSON *tree,
+                            struct interval time)
+{
+    const struct focus *focus = &source->focus;
+    if (focus->passed)
+        return has_outage_bar(tree, time.from_ns, time.to_ns);
+    return !focus->of_loss && focus->to_ns == source->report->run->simulated_ns &&
+           has_outage_bar(tree, focus->from_ns, NS_MAX);
+}
+
 /* Adds "subject", the period that the text describes, and its "limit". Adds "focus" if a period
- * around it needs a mark. In a run that passed, an outage with its own bar needs none. */
+ * around it needs a mark. */
 static void add_focus_json(const struct page_source *source, cJSON *tree)
 {
     const struct focus *focus = &source->focus;
@@ -287,7 +302,6 @@ static void add_focus_json(const struct page_source *source, cJSON *tree)
     const struct run_part part = focus->subject.part;
     const struct interval time =
         part.kind ? part.time : (struct interval){focus->from_ns, focus->to_ns};
-    bool has_bar = focus->passed && has_outage_bar(tree, time);
     ADD_KEYS(tree,
              KEY("subject", OBJECT(KEY("at", microseconds_json(time.from_ns)),
                                    KEY("end", microseconds_json(time.to_ns)))),
@@ -296,7 +310,7 @@ static void add_focus_json(const struct page_source *source, cJSON *tree)
     bool is_about_elections =
         focus->kinds & (SYMPTOMS_OF(COLD_START) | SYMPTOMS_OF(LEADER) | SYMPTOMS_OF(PARTITION) |
                         SYMPTOMS_OF(TERM) | SYMPTOMS_OF(ELECTION));
-    if (focus->words && !has_bar)
+    if (focus->words && !is_focus_on_bar(source, tree, time))
         ADD_KEYS(tree, KEY("focus", ADD_KEYS(shape_json(focus->from_ns, focus->to_ns, focus->words),
                                              KEY("aboutElections", is_about_elections),
                                              KEY_IF(focus->of_loss, "lost",
@@ -306,7 +320,7 @@ static void add_focus_json(const struct page_source *source, cJSON *tree)
 /* Adds the rows of "symptoms". Leaders' outages need no row: they are in "outages". */
 static void add_symptoms_json(const struct page_source *source, cJSON *tree)
 {
-    struct symptoms all = symptoms_to_draw(source->report->run, source->focus.kinds);
+    struct symptoms all = symptoms_to_draw(source->report->run, source->focus.kinds, 0);
     cJSON *rows = cJSON_AddArrayToObject(tree, "symptoms"), *shapes = NULL;
     for (size_t i = 0; i < all.count; i++) {
         const struct symptom *one = &all.items[i];
@@ -396,13 +410,19 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
                               KEY("text", describe_objective_value(&answers.items[i]))));
 }
 
-static void add_wait_box_json(const struct results *results, cJSON *tree)
+static void add_wait_box_json(const struct run *run, const struct results *results, cJSON *tree)
 {
+    /* The timeline may name a request that took longer than this wait. */
+    const char *meaning = run->cluster->deed_count && !run->scenario->elector
+                              ? "the longest time without service; one request can take longer "
+                                "while other nodes answer"
+                              : "the longest";
     if (results->waits.count)
-        ADD_KEYS(tree, KEY("wait", OBJECT(KEY("what", results_wait_name(results)),
-                                          KEY("value", result_time_text(results->waits.longest)),
-                                          KEY("caption", JOIN("; ", "the longest",
-                                                              results_failures_text(results))))));
+        ADD_KEYS(tree,
+                 KEY("wait",
+                     OBJECT(KEY("what", results_wait_name(results)),
+                            KEY("value", result_time_text(results->waits.longest)),
+                            KEY("caption", JOIN("; ", meaning, results_failures_text(results))))));
 }
 
 cJSON *page_data_json(const struct page_source *source)
@@ -412,7 +432,8 @@ cJSON *page_data_json(const struct page_source *source)
     add_objectives_json(source->report->run, tree);
     const struct results results = results_of_run(source->report->run);
     results_add_boxes_json(&results, tree);
-    add_wait_box_json(&results, tree);
+    add_wait_box_json(source->report->run, &results, tree);
+    add_system_and_checks_json(source->report->run, tree);
     add_broken_rule(source, tree);
     picture_add_names(tree);
     cJSON_ReplaceItemInArray(
