@@ -182,13 +182,13 @@ END_TEST
 TEST(a_longer_timeout_that_keeps_a_slow_leader_only_hides_the_outage)
 {
     static const struct fix_kind kind = {.does = "Lengthen the election timeout"};
-    struct advised *it = advised_run(SECONDS(15) ETCD WRITER("9s") THEN(
-        DO("2s", "disk-slow", "'node': 'all', 'fsync': '1200ms', 'for': '8s'")));
+    struct advised *it = advised_run(SECONDS(8) PRESET("paper", "") WRITER("9s")
+                                         THEN(FOR("4s", "disk-stall", "all", "800ms")));
     struct trial_variant before = {0};
     struct advice advice = {.trials = {&it->scenario, goal_of(it->run), 1, .jobs = 1},
                             .before = &before};
     struct row row = {ROW_CHANGE, .fix.kind = &kind};
-    fix_set(&row.fix, "cluster.raft.election_ticks=50");
+    fix_set(&row.fix, "cluster.raft.election_timeout=[\"1s\", \"2s\"]");
     trials_run(&advice.trials, &before, 2);
     trials_run(&advice.trials, &row.fix.variant, 2);
     note_results(&advice, it->run, &row);
