@@ -31,13 +31,13 @@ static void track_actions_and_voter_count(void *state, const struct cluster_stat
         const struct item *entry = &cluster->scenario->items[record->index];
         uint32_t leader = cluster_leader(cluster);
         bool fired = record->kind == RECORD_ACTION_BEGIN;
-        if (entry->skip)
-            return;
-        if (!entry->at_given || is_setup_entry(entry))
+        if (entry->skip || !entry->at_given || is_setup_entry(entry))
             return;
         seen->fired += fired;
-        seen->skipped += !fired;
-        seen->on_leader += fired && leader && is_aimed_at(&cluster->deeds[record->value], leader);
+        if (!fired)
+            seen->skipped |= entry_bit(record->index);
+        else if (leader && is_aimed_at(&cluster->deeds[record->value], leader))
+            seen->on_leader |= entry_bit(record->index);
     } else if (record->value > 0 && record->value < seen->fewest_voters) {
         seen->fewest_voters = (uint32_t)record->value;
     }

@@ -126,12 +126,13 @@ def check_table(case: Case, text: str) -> Iterator[Result]:
     head = re.search(r"^RERUNS.*(?:\n   .*)?", text, re.M)
     if not head:
         return
-    titles, printed = head[0].splitlines()[-1], section("RERUNS" + text[head.end():], "RERUNS")
-    for row, lines in zip(case.rows, printed):
-        words, cells = re.split(r"  +", lines[0].strip(), maxsplit=1)
-        flags = values_of(shlex.split("".join(re.findall(r" --set .*", " ".join(lines[1:])))), "--set")
+    titles = head[0].splitlines()[-1]
+    printed = re.findall(r"^- ((?:.*\n  )*?.*?\S)  +(\S.*)\n((?:    .*\n)*)", text[head.end():].replace("\\\n", " "), re.M)
+    yield "The table has a row for each rerun that is shown.", len(printed) == len(case.rows)
+    for row, (words, cells, below) in zip(case.rows, printed):
+        flags = values_of(shlex.split("".join(re.findall(r" --set .*", below))), "--set")
         run = case.run(tuple(row["set"]))
-        yield lines[0], (row["text"].startswith(words) and without_spaces(case.base * bool(row["kind"] != "as-written") + flags) ==
+        yield words, (row["text"] == " ".join(words.split()) and without_spaces(case.base * bool(row["kind"] != "as-written") + flags) ==
                          without_spaces(row["set"]) and does_what_it_says(row)
                          and has_cells(run, row, titles, cells))
         if row["is_cause"] and re.search(r"^(Cause|Likely cause)", text, re.M):

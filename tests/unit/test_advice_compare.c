@@ -58,10 +58,10 @@ END_TEST
 TEST(a_median_includes_the_seeds_to_which_a_change_moves_the_problem)
 {
     const struct str_scope scope = str_scope_begin();
-    const struct goal goal = {.harm = HARM_long_outage};
+    const struct trials trials = {.goal.harm = HARM_long_outage};
     const struct trial_variant before = runs_of("9911111"), moved = runs_of("1111881");
-    ck_assert_ptr_eq(median_run(&goal, &before, &before, FIGURE_MEASURE), &before.scores[1]);
-    ck_assert(has_problem(median_run(&goal, &before, &moved, FIGURE_MEASURE)));
+    ck_assert_ptr_eq(median_run(&trials, &before, &before, FIGURE_MEASURE), &before.scores[1]);
+    ck_assert(has_problem(median_run(&trials, &before, &moved, FIGURE_MEASURE)));
     str_scope_end(scope);
 }
 END_TEST

@@ -29,6 +29,14 @@ bool removes_problem(const struct advice *advice, const struct row *row)
 
 /* ---- harms and limits ---- */
 
+#define HARMS_OF_WAITS (HARM_BIT(long_outage) | HARM_BIT(not_survived) | HARM_BIT(client_outage))
+
+/* The title of not_survived reads as a verdict, and not as the name of a harm. */
+static const char *harm_name(enum harm_id id)
+{
+    return id == HARM_not_survived ? "long outage during a fault" : harm_at(id)->title;
+}
+
 /* Returns the harms of one seed for which the change is not to blame. */
 static uint32_t old_harms(const struct score *before, const struct score *after)
 {
@@ -36,12 +44,11 @@ static uint32_t old_harms(const struct score *before, const struct score *after)
     if (broke_safety_rule(before))
         return before->harms | after->harms;
     /* A wait during a long outage or a lost quorum is reported as that harm. So a wait that the
-     * change does not noticeably lengthen only changes its name. */
-    const uint32_t waits = HARM_BIT(long_outage) | HARM_BIT(not_survived) | HARM_BIT(client_outage);
+     * change does not clearly lengthen only changes its name. */
     bool is_longer = !is_unended(before, FIGURE_WAIT) &&
-                     falls_by_a_tenth(after->figures[FIGURE_WAIT], before->figures[FIGURE_WAIT]);
+                     4 * before->figures[FIGURE_WAIT] < 3 * after->figures[FIGURE_WAIT];
     uint32_t harms = harms_not_new_after(before->harms);
-    return harms | (harms & waits && !is_longer ? waits : 0);
+    return harms | (harms & HARMS_OF_WAITS && !is_longer ? HARMS_OF_WAITS : 0);
 }
 
 /* In how many runs something bad occurs without a change, and with it. */
@@ -89,7 +96,7 @@ static void note_harms(const struct advice *advice, struct row *row)
             count_occurrence(&seen,
                              harms_have(old_harms(&before->scores[i], &after->scores[i]), id),
                              harms_have(after->scores[i].harms, id));
-        const char *harm = str("%s%s", harm_at(id)->title, share_text(&seen));
+        const char *harm = str("%s%s", harm_name(id), share_text(&seen));
         bool is_subject = id == goal->harm && goal->gauge != GAUGE_LIMIT;
         if (is_added(&seen, id)) {
             if (!adds)
@@ -159,7 +166,8 @@ static void note_figures(const struct advice *advice, struct row *row)
     if (worsens(advice, row, FIGURE_FAILED))
         strs_add_once(&worse, "failed requests");
     /* A deliberate failover changes the mean, but makes no other failover slower. */
-    if (!(row->fix.traits & MOVES_LEADER) && worsens(advice, row, FIGURE_FAILOVER))
+    if (!(row->fix.traits & MOVES_LEADER) && advice->trials.goal.gauge != GAUGE_FAILOVER &&
+        worsens(advice, row, FIGURE_FAILOVER))
         strs_add(&worse, "mean failover");
     if (worse.count)
         add_note(row, NOTE_WORSE, str("Worse: %s.", strs_and(worse)));
@@ -213,10 +221,12 @@ static void note_side_effects(const struct advice *advice, struct row *row)
     /* A timer can seem to help only because it makes a slow broker lose its place in the ISR. */
     if (fix->traits & TIMERS && after->isr_drops > before->isr_drops)
         add_note(row, NOTE_WORSE, "Brokers leave the ISR more often.");
-    if (dodges_fault(before, after))
+    if (dodged_faults(before, after))
         add_note(row, NOTE_FAULTS, "A fault then finds no target.");
-    else if (fix->traits & TIMERS && !after->seen.on_leader && before->seen.on_leader)
-        add_note(row, NOTE_FAULTS, "On this seed, the faults then miss the leader.");
+    else if (!faults_hit_alike(&advice->trials, advice->before, &fix->variant, 0))
+        add_note(row, NOTE_FAULTS,
+                 str("This seed is no guide: a fault then %s the leader.",
+                     after->seen.on_leader & ~before->seen.on_leader ? "hits" : "misses"));
 }
 
 void note_results(const struct advice *advice, const struct run *run, struct row *row)
@@ -267,7 +277,7 @@ static void note_late_reaction(struct advice *advice, struct row *row)
     advice->trials.check_undecided |= !late->decided;
     if (added)
         add_note(row, added & HARMS_OF_DATA ? NOTE_RISK : NOTE_LATE,
-                 str("New harm if done late: %s.", harm_at(harms_first_in_table(added))->title));
+                 str("New harm if done late: %s.", harm_name(harms_first_in_table(added))));
     else if (fix->waited_ns &&
              wait_ns > fix->waited_ns + fix->variant.scores->figures[FIGURE_WAIT] &&
              !falls_by_a_tenth(amount_of(goal, before, FIGURE_WAIT), wait_ns))

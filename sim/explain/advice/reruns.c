@@ -65,11 +65,15 @@ static const char *causes_text(const struct advice *advice)
                         : IF(advice->scenario.item_count, "The reruns show no single cause.");
 }
 
-/* Says what the cells hold. */
-static const char *cells_text(const struct advice *advice)
+/* Says what the cells hold, in fewer words if the usual ones exceed `room`. */
+static const char *cells_text(const struct advice *advice, size_t room)
 {
     uint32_t with = count_other_problems(advice->before);
-    return with ? str("this seed/median of %u", with) : "this seed";
+    const char *usual = str("this seed/median of %s", str_counted(with, "other seed"));
+    const char *shorter = str("this seed/median of %s", str_counted(with, "other"));
+    if (!with)
+        return "this seed";
+    return strlen(usual) > room && strlen(shorter) <= room ? shorter : usual;
 }
 
 /* Says how the other seeds were chosen, and whether the rows rest on few runs. */
@@ -189,7 +193,8 @@ static const char *figure_text(const struct goal *goal, const struct score *scor
 static const char *cell_text(const struct advice *advice, const struct row *row, enum figure figure)
 {
     const struct goal *goal = &advice->trials.goal;
-    const struct score *median = median_run(goal, advice->before, &row->fix.variant, figure);
+    const struct score *median =
+        median_run(&advice->trials, advice->before, &row->fix.variant, figure);
     const char *here = figure_text(goal, row->fix.variant.scores, figure);
     if (!median || !count_other_problems(advice->before))
         return here;
@@ -228,7 +233,7 @@ static struct table table_of(const struct explain *explain, const struct advice 
             const char *cell = cell_text(advice, table.rows[i], figure);
             differs |= strcmp(cell, cell_text(advice, table.rows[i], FIGURE_MEASURE)) != 0;
             const struct score *median =
-                median_run(goal, advice->before, &table.rows[i]->fix.variant, figure);
+                median_run(&advice->trials, advice->before, &table.rows[i]->fix.variant, figure);
             has_figure |= table.rows[i]->fix.variant.scores->figures[figure] ||
                           (median && median->figures[figure]);
             width = max_u64(width, text_width(cell));
@@ -247,7 +252,7 @@ static struct table table_of(const struct explain *explain, const struct advice 
 
 /* ---- the terminal ---- */
 
-enum { ROW_INDENT = 2, NOTE_INDENT = 4, GAP = 2, TABLE_WIDTH_MAX = 80 };
+enum { TEXT_INDENT = 2, NOTE_INDENT = 4, GAP = 2, TABLE_WIDTH_MAX = 80 };
 
 /* Returns a line's cells, right-aligned. The first title may reach into the space for labels. */
 static const char *aligned_cells(const struct table *table, const char *const *cells)
@@ -260,17 +265,35 @@ static const char *aligned_cells(const struct table *table, const char *const *c
     return line;
 }
 
-/* Prints as many of the words as fit before the cells, and returns the others. */
-static const char *print_beside_cells(struct doc *doc, const char *words, const char *cells)
+/* Returns the length of the most whole words that fit in `room` columns, but at least one word. */
+static size_t fitting_length(const char *words, size_t room)
+{
+    size_t end = strcspn(words, " ");
+    for (size_t at = end + 1; words[at - 1] && at <= room; at++)
+        if (!words[at] || words[at] == ' ')
+            end = at;
+    return end;
+}
+
+/* Prints the words, and the cells at the end of their last line, so that no figure interrupts a
+ * sentence. */
+static void print_with_cells(struct doc *doc, const char *words, const char *cells)
 {
     size_t page = min_u64(doc->columns, TABLE_WIDTH_MAX);
-    size_t start = page - min_u64(page, text_width(cells)), end = 0;
-    for (size_t at = 1; words[at - 1]; at++)
-        if ((!words[at] || words[at] == ' ') && doc_cursor(doc) + at <= start)
-            end = at;
-    doc_print(doc, "%.*s", (int)end, words);
+    size_t start = page - min_u64(page, text_width(cells));
+    size_t room = start - min_u64(start, TEXT_INDENT);
+    while (strlen(words) > room && strchr(words, ' ')) {
+        const char *bracket = strstr(words, " (");
+        size_t end = fitting_length(words, room), most = page - TEXT_INDENT;
+        if (bracket && (size_t)(bracket - words) <= most && strlen(bracket + 1) <= room)
+            end = (size_t)(bracket - words);
+        else if (strlen(words + end + 1) > room)
+            end = fitting_length(words, min_u64(most, strlen(words) - 1));
+        doc_print(doc, "%.*s\n%*s", (int)end, words, TEXT_INDENT, "");
+        words += end + 1;
+    }
+    doc_print(doc, "%s", words);
     doc_print(doc, "%*s%s\n", (int)(start - min_u64(start, doc_cursor(doc))), "", cells);
-    return words + end + (words[end] == ' ');
 }
 
 static void print_row(const struct explain *explain, const struct advice *advice,
@@ -285,15 +308,14 @@ static void print_row(const struct explain *explain, const struct advice *advice
             : set_flags_text(variant_command_sets(&row->fix.variant, &advice->scenario));
     for (size_t i = 0; i < table->column_count; i++)
         cells[i] = cell_text(advice, row, table->columns[i]);
-    doc_print(doc, "%*s", ROW_INDENT, "");
-    const char *rest = print_beside_cells(doc, row->text, aligned_cells(table, cells));
-    rest = SENTENCES(IF(*rest, "%s.", rest), notes);
-    /* The flags share a line with the words if both fit. */
-    if (NOTE_INDENT + text_width(rest) + GAP + text_width(flags) <= doc->columns) {
+    doc_print(doc, "- ");
+    print_with_cells(doc, row->text, aligned_cells(table, cells));
+    /* The flags share a line with the notes if both fit. */
+    if (NOTE_INDENT + text_width(notes) + GAP + text_width(flags) <= doc->columns) {
         doc_print(doc, "%*s%s\n", NOTE_INDENT, "",
-                  JOIN("  ", rest, doc_painted(doc, PAINT_DIM, flags)));
+                  JOIN("  ", notes, doc_painted(doc, PAINT_DIM, flags)));
     } else {
-        DOC_SAY(doc, rest, .indent = NOTE_INDENT);
+        DOC_SAY(doc, notes, .indent = NOTE_INDENT);
         DOC_COMMAND(doc, flags, .indent = NOTE_INDENT, .paint = PAINT_DIM);
     }
 }
@@ -303,15 +325,15 @@ static void print_table(const struct explain *explain, const struct advice *advi
 {
     struct doc *doc = explain->page.doc;
     const char *titles = aligned_cells(table, table->titles);
-    const char *cells = str(" (%s)", cells_text(advice));
-    doc_print(doc, "%s", doc_painted(doc, PAINT_TITLE, "RERUNS"));
-    bool fits = doc_cursor(doc) + text_width(cells) + text_width(titles) <=
-                min_u64(doc->columns, TABLE_WIDTH_MAX);
-    doc_print(doc, "%s%s", cells, fits ? "" : "\n");
-    print_beside_cells(doc, "", titles);
+    size_t page = min_u64(doc->columns, TABLE_WIDTH_MAX);
+    size_t room = page - min_u64(page, strlen("RERUNS ()") + text_width(titles));
+    const char *cells = cells_text(advice, room);
+    doc_print(doc, "%s (%s)%s", doc_painted(doc, PAINT_TITLE, "RERUNS"), cells,
+              IF(strlen(cells) > room, "\n"));
+    print_with_cells(doc, "", titles);
     for (size_t i = 0; i < table->row_count; i++)
         print_row(explain, advice, table, table->rows[i]);
-    DOC_SAY(doc, seeds_text(advice), .indent = ROW_INDENT);
+    DOC_SAY(doc, seeds_text(advice));
 }
 
 /* ---- a page, such as the playground's ---- */
@@ -340,7 +362,7 @@ static void add_page_table(const struct explain *explain, const struct advice *a
 {
     struct doc *doc = explain->page.doc;
     cJSON *rows = cJSON_CreateArray(), *titles = cJSON_CreateArray();
-    ADD_ITEM(titles, OBJECT(KEY("text", cells_text(advice))));
+    ADD_ITEM(titles, OBJECT(KEY("text", cells_text(advice, SIZE_MAX))));
     for (size_t i = 0; i < table->column_count; i++)
         ADD_ITEM(titles, OBJECT(KEY("text", table->titles[i])));
     ADD_ITEM(rows, titles);
@@ -388,12 +410,12 @@ static cJSON *tree_of_figures(const struct advice *advice, const struct row *row
     const struct goal *goal = &advice->trials.goal;
     const struct score *here = row->fix.variant.scores;
     struct strs unended = {0};
-    if (medians && !median_run(goal, advice->before, &row->fix.variant, FIGURE_MEASURE))
+    if (medians && !median_run(&advice->trials, advice->before, &row->fix.variant, FIGURE_MEASURE))
         return cJSON_CreateNull();
     cJSON *tree = cJSON_CreateObject();
     for (enum figure figure = 0; figure < COLUMN_COUNT; figure++) {
         const struct score *score =
-            medians ? median_run(goal, advice->before, &row->fix.variant, figure) : here;
+            medians ? median_run(&advice->trials, advice->before, &row->fix.variant, figure) : here;
         ADD_KEYS(tree, KEY(figure_keys[figure], tree_of_figure(goal, score, figure)));
         if (is_unended(score, figure))
             strs_add(&unended, figure_keys[figure]);

@@ -16,6 +16,24 @@ uint64_t amount_of(const struct goal *goal, const struct score *score, enum figu
     return is_unended(score, figure) ? goal->endless_ns : score->figures[figure];
 }
 
+bool faults_hit_alike(const struct trials *trials, const struct trial_variant *before,
+                      const struct trial_variant *after, uint32_t trial)
+{
+    const struct score *a = &before->scores[trial], *b = &after->scores[trial];
+    uint64_t differing = after->is_retimed ? a->seen.on_leader ^ b->seen.on_leader : 0;
+    /* With a longer timeout, a fault may come when there is no leader for it to hit. */
+    if (b->server_timeouts_ns > a->server_timeouts_ns)
+        differing |= (b->early_faults & ~a->early_faults) | dodged_faults(a, b);
+    return !(differing & ~trials->bystanders);
+}
+
+/* Returns true if most of the requests that no longer fail are still waiting when the run ends. */
+static bool postpones_failures(const struct score *a, const struct score *b)
+{
+    uint64_t was = a->figures[FIGURE_FAILED], is = b->figures[FIGURE_FAILED];
+    return is < was && b->pending > a->pending && 2 * (b->pending - a->pending) > was - is;
+}
+
 /* Returns false if the two runs' figures differ for a reason that says nothing about the change. */
 static bool are_comparable(const struct goal *goal, const struct score *a, const struct score *b,
                            enum figure figure)
@@ -23,14 +41,13 @@ static bool are_comparable(const struct goal *goal, const struct score *a, const
     bool is_of_goal = figure == FIGURE_MEASURE || figure == FIGURE_PROBLEM;
     if (!a->decided || !b->decided)
         return false;
-    /* With a longer timeout, a fault may come when there is no leader for it to hit. */
-    if (b->server_timeouts_ns > a->server_timeouts_ns &&
-        (b->early_faults > a->early_faults || dodges_fault(a, b)))
-        return false;
     if (broke_safety_rule(a) || broke_safety_rule(b))
         return is_of_goal && goal->harm == HARM_safety;
     if (figure == FIGURE_FAILOVER)
         return a->figures[figure] && b->figures[figure];
+    if (postpones_failures(a, b) &&
+        (figure == FIGURE_FAILED || (is_of_goal && !figure_is_time(goal, FIGURE_MEASURE))))
+        return false;
     /* Requests fail for as long as a run waits for an outage to end. */
     if (figure == FIGURE_FAILED)
         return !is_unended(b, FIGURE_WAIT);
@@ -47,12 +64,14 @@ static bool falls_noticeably(enum figure figure, uint64_t before, uint64_t after
     return falls_by_a_tenth(before, after) && before - after >= least[figure];
 }
 
-static struct paired pair_up(const struct goal *goal, const struct trial_variant *before,
+static struct paired pair_up(const struct trials *trials, const struct trial_variant *before,
                              const struct trial_variant *after, enum figure figure)
 {
+    const struct goal *goal = &trials->goal;
     struct paired paired = {0};
     for (uint32_t i = 0; i < before->tried && i < after->tried; i++) {
-        if (!are_comparable(goal, &before->scores[i], &after->scores[i], figure))
+        if (!faults_hit_alike(trials, before, after, i) ||
+            !are_comparable(goal, &before->scores[i], &after->scores[i], figure))
             continue;
         uint64_t was = amount_of(goal, &before->scores[i], figure);
         uint64_t is = amount_of(goal, &after->scores[i], figure);
@@ -69,7 +88,7 @@ bool clearly_cuts(const struct trials *trials, const struct trial_variant *befor
                   const struct trial_variant *after, enum figure figure)
 {
     const double tail = 0.025;
-    const struct paired paired = pair_up(&trials->goal, before, after, figure);
+    const struct paired paired = pair_up(trials, before, after, figure);
     /* A tiny gain can move a run across a limit, so half of the runs must lose the problem. */
     if (paired.after > paired.before * (figure == FIGURE_PROBLEM ? 0.5 : 0.75))
         return false;
@@ -100,7 +119,7 @@ bool helps_first_seed(const struct trials *trials, const struct trial_variant *b
                       const struct trial_variant *after)
 {
     const struct goal *goal = &trials->goal;
-    const struct paired paired = pair_up(goal, before, after, FIGURE_MEASURE);
+    const struct paired paired = pair_up(trials, before, after, FIGURE_MEASURE);
     return !goal_is_harmless(goal) && paired.wins_here && paired.wins > 3 * paired.losses &&
            2 * amount_of(goal, after->scores, FIGURE_MEASURE) <= goal->size;
 }
@@ -109,7 +128,7 @@ bool may_help(const struct trials *trials, const struct trial_variant *before,
               const struct trial_variant *after)
 {
     for (enum figure figure = 0; figure <= FIGURE_PROBLEM; figure++) {
-        const struct paired paired = pair_up(&trials->goal, before, after, figure);
+        const struct paired paired = pair_up(trials, before, after, figure);
         if (paired.wins > paired.losses && paired.after <= paired.before * 0.85)
             return true;
     }
@@ -124,7 +143,7 @@ uint32_t count_other_problems(const struct trial_variant *variant)
     return count;
 }
 
-const struct score *median_run(const struct goal *goal, const struct trial_variant *baseline,
+const struct score *median_run(const struct trials *trials, const struct trial_variant *baseline,
                                const struct trial_variant *variant, enum figure figure)
 {
     struct ranked_run {
@@ -135,8 +154,9 @@ const struct score *median_run(const struct goal *goal, const struct trial_varia
     must(variant->tried <= TRIALS_MAX);
     for (uint32_t i = 1; i < baseline->tried && i < variant->tried; i++) {
         const struct score *score = &variant->scores[i];
-        if (score->decided && (has_problem(score) || has_problem(&baseline->scores[i])))
-            runs[count++] = (struct ranked_run){amount_of(goal, score, figure), score};
+        if (score->decided && faults_hit_alike(trials, baseline, variant, i) &&
+            (has_problem(score) || has_problem(&baseline->scores[i])))
+            runs[count++] = (struct ranked_run){amount_of(&trials->goal, score, figure), score};
     }
     stable_sort(runs, count, sizeof *runs, compare_numbers);
     return count ? runs[count / 2].score : NULL;

@@ -105,10 +105,10 @@ judged() # word, words ...: the output begins with this verdict, whose reason ha
 }
 rerun_rows() # Prints each row of explain's table of reruns on one line: its words, notes and flags, and then its cells.
 {
-    awk '/^RERUNS/ { on = 1; next } !on { next } /^  (The r|No other seed|None of)/ || !/^  / { exit }
-        /^  [^ ]/ { if (row) print row " |" cells; row = substr($0, 3); cells = ""
-                    if (at = index(row, "  ")) { cells = substr(row, at); row = substr(row, 1, at - 1) }; next }
-        row { row = row " " $0 } END { if (row) print row " |" cells }' "$folder/out" | tr -d "\\\\" | tr -s ' '
+    awk '/^RERUNS/ { on = 1; next } !on { next } /^- / { if (row) print row " |" cells; row = " "; cells = "" } !row { next }
+        cells && !/^    / { exit } { line = substr($0, 3) }
+        !cells && (at = index(line, "  ")) { cells = substr(line, at); line = substr(line, 1, at - 1) }
+        { row = row " " line } END { if (row) print row " |" cells }' "$folder/out" | tr -d "\\\\" | tr -s ' ' | cut -c2-
 }
 has_all_words() # words ...: one line of the input has them all, in any case
 {
