@@ -6,10 +6,11 @@
 
 /* Only faults with an "at" time count. */
 struct observed {
-    uint64_t skipped;       /* the entry_bit of each fault that found no target */
-    uint64_t on_leader;     /* and of each that was aimed at the Raft leader */
-    uint32_t fired;         /* the number of faults that began */
-    uint32_t fewest_voters; /* the lowest number of voters at any time */
+    uint64_t skipped;                 /* the entry_bit of each fault that found no target */
+    uint64_t on_leader;               /* and of each that was aimed at the Raft leader */
+    uint64_t on_replica, off_replica; /* at a node with a replica of a partition, and at none */
+    uint32_t fired;                   /* the number of faults that began */
+    uint32_t fewest_voters;           /* the lowest number of voters at any time */
 };
 
 /* Returns a timeline entry's bit in a set. All entries from the 64th on share one. */

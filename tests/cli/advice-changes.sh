@@ -12,7 +12,7 @@ explain_timeline()
 claim() { holds "$1" reruns_have "$2"; }
 
 explain_timeline ratis '{"at": "4s", "do": "crash", "node": "follower"}, {"at": "8s", "do": "new-address", "node": "leader"}'
-claim "a new address is a cause, with its remedy" 'any(without[]; .is_cause and (.remedy // "" | contains("stable addresses")))'
+claim "a new address is a cause, and stable addresses are a row" 'any(without[]; .is_cause) and any(change("stable addresses"); .removes_problem)'
 holds "voters that cannot dial each other are no quorum" grep -q "A quorum needs 2" "$folder/out"
 explain_timeline kraft-4.0 '{"at": "8s", "do": "restart", "node": "each:node", "every": "4s", "set": {"no_voters": true}}'
 claim "a bug that an action sets is a cause" 'any(.reruns.rows[]; .is_cause and (.set | index("timeline[0].set.no_voters=false")))'

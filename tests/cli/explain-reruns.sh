@@ -5,11 +5,13 @@ explain() { "$program" explain "tests/cli/$1.json" --jobs 1 "${@:2}" >"$folder/o
 
 explain incidents/lost-records --runs 3
 holds "the usual cure of lost records comes first, although clients wait a little longer" \
-    advised_first "acks = all" "replication factor 3" "New harm" "| 0/0 6"
-holds "half of that cure says what it costs" advised "acks = all for the producer)." "Worse: longest wait and failed requests"
+    advised_first "acks = all" "replication factor 3" "Harm left: long time without service" "| 0/0 6"
+holds "  and a wait that only changes its name is no new harm" eval '! advised "acks = all" "replication factor 3" "New harm"'
+holds "half of that cure says what it costs" advised "acks = all for the producer) New harm" "Worse: longest wait and failed requests"
 holds "a setting is a cause" blamed "isolation of b1" "producers that wait only for the leader"
 holds "a cause's remedy is on its row" advised "Without the network isolation" "Remedy: fix the network" "timeline[0].skip=true"
 holds "rows from few runs say so" says "The rows rest on only 4 runs"
+holds "no figure interrupts a row's text" says_like "RERUNS .this seed/median of 3 other.* - Give each partition more replicas .replication factor 3. 102/102"
 holds "the table fits 80 columns" fits
 
 explain incidents/two-of-three --runs 2
@@ -34,8 +36,38 @@ sed 's/node->host->answer_read(node->sim, node->reads\[done\]/if (done + 1 == no
 cc -shared -fPIC -Iexamples/own-raft -o "$folder/batch.so" "$folder/batch.c"
 explain incidents/stray --backend "$folder/batch.so" --seed 5 --runs 8
 holds "a fault long before a lost read is no cause" eval 'says "also occurs without the faults" && lacks -i "cause:"'
+explain incidents/stray --backend "$folder/batch.so" --seed 5 --runs 2 --set duration=2s --set timeline=null \
+    --set 'clients=[{"read": {"every": {"exponential": "5ms"}, "from": "1s", "until": "1500ms", "ask": "any"}, "timeout": "300ms"}]'
+holds "reads that still wait at the end are not cured" eval 'says "No change that raftsim tried" && lacks "request timeout"'
+
+"$program" explain scenarios/split-vote.json --jobs 1 >"$folder/out"
+holds "timers that only make the crash miss the leader are no row" eval 'advised pre-vote && lacks -E "same timers|Halve"'
+holds "a run that passes is measured by what its verdict names" says_like "failover took 298 ms.*longest failover - As written 298/"
+
+explain incidents/early-bystander --runs 3
+holds "a harmless fault before the first leader hides no cure" advised "Lengthen the election timeout" "| 1/1"
+
+explain incidents/stall-and-restart --runs 2
+holds "stable addresses are no remedy if the restart is the problem" lacks "stable addresses"
+holds "a stalled state machine hides no cure of a missed objective" advised "the election timeout"
+
+explain incidents/two-stalls --runs 2
+holds "a fault that only changes the number of stalls is no cause of the longest" \
+    eval 'blamed "stall on n1" && ! blamed "link failure" && says "longest stall"'
+
+explain incidents/stall-after-power-loss --runs 2
+holds "a fault with a problem of its own is not enough alone" eval 'blamed "disk stall" && lacks "enough alone"'
 
 beyond_sample || exit 0
+
+explain incidents/slow-leader --runs 2 --format json
+holds "a reaction that leaves the wait does not end the problem" reruns_have 'all(change("Move leadership"); .this_seed.measure > 0)'
+
+explain incidents/spare-controllers --runs 8
+holds "more controllers get no credit for a crash that then misses the replicas" eval 'advised "replication factor 4" && ! advised "5 controllers"'
+
+explain incidents/slow-vault --runs 3
+holds "a limit that half the timeout misses gets a shorter one" advised "performance_multiplier = 1"
 
 explain incidents/slow-broker --format json
 holds "a reaction that helps less if done late is a row, with a note" \

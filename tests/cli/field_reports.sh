@@ -42,7 +42,7 @@ check_cause_and_fix "Redpanda servers are short of CPU" cpu-stalls "cause: the r
     "Give the servers enough CPU" "Lengthen the election timeout (election_timeout_ms = 3000 ms)"
 check_cause_and_fix "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "stalled all commits. n1 kept sending heartbeats until" \
     "Stop the faulty node, n1"
-check_cause_and_fix "etcd's syncs take seconds" reported/syncs-of-seconds "cause: disk writes that take up to 3 s" \
+check_cause_and_fix "etcd's syncs take seconds" reported/syncs-of-seconds "cause: slow disk writes" \
     "Give the Raft log a dedicated, faster disk"
 check_cause_and_fix "Consul servers are starved" reported/starved-servers "cause: the recurring process pause" \
     "Give the servers enough CPU" "Lengthen the election timeout"

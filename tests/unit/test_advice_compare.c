@@ -65,3 +65,59 @@ TEST(a_median_includes_the_seeds_to_which_a_change_moves_the_problem)
     str_scope_end(scope);
 }
 END_TEST
+
+/* Ways in which a change can gain on every seed. Only entry 0 is a fault that matters. */
+static const struct {
+    const char *claim;
+    struct score before, after;
+    bool sets_only, cuts;
+} gains[] = {
+    {"a setting that makes the first fault miss the leader",
+     {.seen.on_leader = 1},
+     .sets_only = true},
+    {"an operator who moves the leader away first", {.seen.on_leader = 1}, .cuts = true},
+    {"a setting that spares the leader a later fault",
+     {.seen.on_leader = 5},
+     {.seen.on_leader = 1},
+     true,
+     true},
+    {"a longer timeout, so that the fault comes before any leader",
+     .after = {.server_timeouts_ns = 1, .early_faults = 1}},
+    {"or so that it finds no target", .after = {.server_timeouts_ns = 1, .targetless = 1}},
+    {"a longer timeout that only moves a bystander",
+     .after = {.server_timeouts_ns = 1, .early_faults = 2, .targetless = 2}, .cuts = true},
+    {"added nodes that take the fault off a replica",
+     {.seen.on_replica = 1},
+     {.node_count = 5, .seen.off_replica = 1}},
+    {"requests that still wait instead of failing", {.figures[FIGURE_FAILED] = 9}, {.pending = 9}},
+    {"one more request on its way", {.figures[FIGURE_FAILED] = 9}, {.pending = 1}, .cuts = true},
+};
+
+/* Returns 13 runs like `score`, with that measure. */
+static struct trial_variant runs_like(struct score score, uint64_t measure)
+{
+    struct trial_variant variant = runs_of("0000000000000");
+    score.decided = true;
+    score.figures[FIGURE_MEASURE] = measure;
+    score.figures[FIGURE_PROBLEM] = measure > 0;
+    for (uint32_t i = 0; i < variant.tried; i++)
+        variant.scores[i] = score;
+    return variant;
+}
+
+TEST_EACH(a_change_gains_nothing_by_dodging_a_fault_or_postponing_a_failure, 0, countof(gains))
+{
+    const struct str_scope scope = str_scope_begin();
+    const struct trials trials = {.goal = {HARM_requests_failed, GAUGE_FAILED, .size = 9},
+                                  .bystanders = 2,
+                                  .first_faults = 1};
+    const struct trial_variant before = runs_like(gains[_i].before, 9);
+    struct trial_variant after = runs_like(gains[_i].after, 0);
+    after.sets_only = gains[_i].sets_only;
+    ck_assert_msg(clearly_helps(&trials, &before, &after) == gains[_i].cuts, "%s", gains[_i].claim);
+    ck_assert(helps_first_seed(&trials, &before, &after) == gains[_i].cuts);
+    ck_assert(faults_hit_alike(&trials, &before, &after, 1) ==
+              (median_run(&trials, &before, &after, FIGURE_MEASURE) != NULL));
+    str_scope_end(scope);
+}
+END_TEST

@@ -103,6 +103,10 @@ bool has_note(const struct row *row, enum note_kind kind);
 bool removes_problem(const struct advice *advice, const struct row *row);
 /* Adds the notes that the row's own runs show. `run` is the first row's run on this seed. */
 void note_results(const struct advice *advice, const struct run *run, struct row *row);
+/* Notes what gets worse without a fault or condition, and a limit that is still missed. */
+void note_removal(const struct advice *advice, struct row *row);
+/* Notes on the first row that other seeds harm data, although this one does not. */
+void note_other_seeds(const struct advice *advice, struct row *row);
 /* Adds the notes that need further runs. */
 void note_further_checks(struct advice *advice, const struct run *run, struct row *row);
 /* Runs a change of settings through each routine, and notes its costs there (routine.c). */

@@ -19,7 +19,6 @@ enum part {
     CPU,
     STATE_MACHINES,
     CLOCKS,
-    ADDRESSES,
     CLIENT_LINKS,
     LINKS,
     DISTANCE,
@@ -41,8 +40,6 @@ static const struct fix_kind kinds[] = {
                                 "replay or large requests that block it"},
     [CLOCKS] = {EFFORT_MACHINES, REMOVES_FAULTS,
                 .does = "Keep the clocks from jumping and drifting"},
-    [ADDRESSES] =
-        {.does = "Give the servers stable addresses: peers can then reach a restarted server"},
     [CLIENT_LINKS] = {.does = "Fix the path from clients to servers: check load balancers, "
                               "firewalls and advertised addresses"},
     [LINKS] = {EFFORT_NETWORK, REMOVES_FAULTS,
@@ -88,8 +85,6 @@ static enum part infrastructure_affected_by(const struct fixes *fixes, const str
         return STATE_MACHINES;
     if (action_does(action, EFFECT(CHANGES_CLOCK)))
         return CLOCKS;
-    if (action_does(action, EFFECT(CHANGES_ADDRESS)))
-        return ADDRESSES;
     if (action->cause == CAUSE_DISK)
         return action_does(action, EFFECT(FAKES_DURABILITY)) ? DURABLE_DISKS
                : action_does(action, EFFECT(FAILS_WRITES))   ? DISK_SPACE
@@ -132,12 +127,15 @@ static struct short_text rounded_duration(uint64_t ns)
     return duration_write(round_near(ns, 2));
 }
 
-/* Sets the cause that the fix removes, such as "disk writes that take up to 2 s". */
-static void name_slowness_as_cause(struct fix *fix, const char *what,
+/* Sets the cause that the fix removes, such as "slow disk writes (median 2 s)". A run may never
+ * draw the delay's high end, so that is not named. */
+static void name_slowness_as_cause(const struct fixes *fixes, struct fix *fix, const char *what,
                                    const struct distribution *delay)
 {
-    fix->condition =
-        str("%s that take up to %s", what, str_duration(round_near(distribution_high(delay), 2)));
+    fix->condition = has_spikes(fixes, delay)
+                         ? str("occasional slow %s", what)
+                         : str("slow %s (median %s)", what,
+                               str_duration(round_near(distribution_median(delay), 2)));
 }
 
 static void propose_faster_disks(struct fixes *fixes)
@@ -154,7 +152,7 @@ static void propose_faster_disks(struct fixes *fixes)
     uint64_t fast_ns = min_u64(min_election_timeout_ns(fixes->options) / 10, FAST_WRITE_NS);
     fix_set(fix, "disk.fsync=%s",
             rounded_duration(has_spikes(fixes, fsync) ? distribution_median(fsync) : fast_ns).text);
-    name_slowness_as_cause(fix, "disk writes", fsync);
+    name_slowness_as_cause(fixes, fix, "disk writes", fsync);
     if (has_spikes(fixes, fsync))
         fix->does = "Give the Raft log a dedicated, faster disk: write latency must not spike";
 }
@@ -167,7 +165,7 @@ static void propose_better_cpus_and_clocks(struct fixes *fixes)
      * if it can take 1 % of the election timeout or more. */
     if (distribution_high(&scenario->step_time) * 100 >= min_election_timeout_ns(fixes->options)) {
         fix_set(fix, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
-        name_slowness_as_cause(fix, "processing steps", &scenario->step_time);
+        name_slowness_as_cause(fixes, fix, "processing steps", &scenario->step_time);
     }
     fix = fix_add(fixes, &kinds[CLOCKS]);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
@@ -233,7 +231,7 @@ static void override_network_latency(const struct fixes *fixes, struct fix *fix,
 {
     override_network_key(fixes, fix, "latency", NULL);
     override_network_key(fixes, fix, "rtt", NULL);
-    name_slowness_as_cause(fix, "messages", slowest);
+    name_slowness_as_cause(fixes, fix, "messages", slowest);
 }
 
 /* Proposes three fixes: removing packet loss and latency spikes; more bandwidth; and
@@ -268,9 +266,27 @@ static void propose_network_fixes(struct fixes *fixes)
         override_network_latency(fixes, fix, slowest);
 }
 
+/* A server with a stable address still restarts, and the restart may be the whole problem. */
+static void propose_stable_addresses(struct fixes *fixes)
+{
+    static const struct fix_kind stable = {
+        EFFORT_NETWORK,
+        .does = "Give the servers stable addresses: peers can then reach a restarted server"};
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &stable);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *entry = &scenario->items[i];
+        if (!action_does(entry->action, EFFECT(CHANGES_ADDRESS)))
+            continue;
+        fix_set(fix, "%s.do=crash", timeline_entry_path(scenario, entry));
+        fix_set(fix, "%s.for=1ms", timeline_entry_path(scenario, entry));
+    }
+}
+
 void propose_fault_removals(struct fixes *fixes)
 {
     propose_faster_disks(fixes);
     propose_better_cpus_and_clocks(fixes);
     propose_network_fixes(fixes);
+    propose_stable_addresses(fixes);
 }

@@ -279,8 +279,7 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
     const struct goal *goal = fixes->goal;
     if (fix->traits & LOSES_SERVER && counts_only_running_nodes(goal))
         return false;
-    if (goal->harm >= HARM_clients_unserved &&
-        harms_have(fixes->run->account.harms, HARM_apply_stalled))
+    if (goal->harm == HARM_apply_stalled && goal->gauge != GAUGE_LIMIT)
         return fix->traits & (REMOVES_FAULTS | AVOIDS_STALLS);
     if (goal->harm == HARM_safety || goal->harm == HARM_data_lost)
         return fix->traits & (goal->harm == HARM_safety ? KEEPS_SAFE : KEEPS_DATA);

@@ -220,13 +220,12 @@ static void note_side_effects(const struct advice *advice, struct row *row)
         add_note(row, NOTE_RISK, "Leaves a single voter, which survives no failure.");
     /* A timer can seem to help only because it makes a slow broker lose its place in the ISR. */
     if (fix->traits & TIMERS && after->isr_drops > before->isr_drops)
-        add_note(row, NOTE_WORSE, "Brokers leave the ISR more often.");
+        add_note(row, NOTE_RISK, "Risk: brokers leave the ISR more often.");
     if (dodged_faults(before, after))
-        add_note(row, NOTE_FAULTS, "A fault then finds no target.");
+        add_note(row, NOTE_FAULTS, "On this seed, a fault then finds no target.");
     else if (!faults_hit_alike(&advice->trials, advice->before, &fix->variant, 0))
         add_note(row, NOTE_FAULTS,
-                 str("This seed is no guide: a fault then %s the leader.",
-                     after->seen.on_leader & ~before->seen.on_leader ? "hits" : "misses"));
+                 "This seed is no guide: a fault then hits a node in another role.");
 }
 
 void note_results(const struct advice *advice, const struct run *run, struct row *row)
@@ -238,6 +237,28 @@ void note_results(const struct advice *advice, const struct run *run, struct row
     note_side_effects(advice, row);
     if (!clearly_helps(&advice->trials, advice->before, &row->fix.variant))
         add_note(row, NOTE_SEED, "Helps on this seed, but not clearly on the others.");
+}
+
+void note_removal(const struct advice *advice, struct row *row)
+{
+    const struct trial_variant *after = &row->fix.variant;
+    if (row->is_cause && advice->trials.goal.limit.check && has_problem(after->scores))
+        add_note(row, NOTE_REMAINS, "Still misses the limit.");
+    note_figures(advice, row);
+}
+
+void note_other_seeds(const struct advice *advice, struct row *row)
+{
+    const struct trial_variant *runs = advice->before;
+    uint32_t count = 0, harms = 0;
+    for (uint32_t i = 0; i < runs->tried; i++) {
+        count += (runs->scores[i].harms & HARMS_OF_DATA) != 0;
+        harms |= runs->scores[i].harms & HARMS_OF_DATA;
+    }
+    if (count && !(runs->scores->harms & HARMS_OF_DATA))
+        add_note(row, NOTE_RISK,
+                 str("On %u of %s: %s.", count, str_counted(runs->tried - 1, "other seed"),
+                     harm_name(harms_first_in_table(harms))));
 }
 
 /* ---- further runs ---- */

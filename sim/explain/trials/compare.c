@@ -20,7 +20,13 @@ bool faults_hit_alike(const struct trials *trials, const struct trial_variant *b
                       const struct trial_variant *after, uint32_t trial)
 {
     const struct score *a = &before->scores[trial], *b = &after->scores[trial];
-    uint64_t differing = after->is_retimed ? a->seen.on_leader ^ b->seen.on_leader : 0;
+    uint64_t differing = 0;
+    /* Which node leads at a later fault may be the change's merit. */
+    if (after->sets_only)
+        differing |= (a->seen.on_leader ^ b->seen.on_leader) & trials->first_faults;
+    /* A fault on a role may go to an added node, which no client needs. */
+    if (b->node_count > a->node_count)
+        differing |= a->seen.on_replica & b->seen.off_replica;
     /* With a longer timeout, a fault may come when there is no leader for it to hit. */
     if (b->server_timeouts_ns > a->server_timeouts_ns)
         differing |= (b->early_faults & ~a->early_faults) | dodged_faults(a, b);
@@ -120,7 +126,9 @@ bool helps_first_seed(const struct trials *trials, const struct trial_variant *b
 {
     const struct goal *goal = &trials->goal;
     const struct paired paired = pair_up(trials, before, after, FIGURE_MEASURE);
-    return !goal_is_harmless(goal) && paired.wins_here && paired.wins > 3 * paired.losses &&
+    return !goal_is_harmless(goal) &&
+           !(dodged_faults(before->scores, after->scores) & ~trials->bystanders) &&
+           paired.wins_here && paired.wins > 3 * paired.losses &&
            2 * amount_of(goal, after->scores, FIGURE_MEASURE) <= goal->size;
 }
 
