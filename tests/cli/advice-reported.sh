@@ -31,6 +31,7 @@ shows_cure $incidents/split-votes.json "finer tick" "heartbeat-interval = 20 ms"
 shows_cure $incidents/one-controller.json "Run 3 controllers"
 shows_cure $incidents/two-of-three.json "Run 5 controllers" "Harm left: clients not served"
 shows_cure $incidents/dead-member.json "Keep each client on one server"
+shows_cure $incidents/two-of-three.json "Run 5 controllers" "spread each partition over three racks"
 
 "$program" explain $incidents/slow-timers.json --runs 4 --jobs 1 --format json \
     --set HeartbeatTimeout=2s --set ElectionTimeout=2s --set LeaderLeaseTimeout=1s >"$folder/out"
