@@ -11,7 +11,7 @@ explain_timeline()
 }
 
 "$program" explain scenarios/migration-pauses.json --runs 4 >"$folder/out"
-holds "a longer timeout for pauses says that clients then wait longer" advised "election-timeout =" "Worse: longest wait"
+holds "a longer timeout for pauses says that clients then wait longer" advised "election-timeout =" "Worse: longest failover and longest wait"
 explain_timeline '{"at": "10s", "do": "stop", "node": "follower", "for": "20s"}, {"at": "28s", "do": "stop", "node": "leader"}' \
     --set 'cluster.raft={"preset": "nomad", "remove_dead_after": "4s"}' --set duration=70s
 tells "min_quorum is named without -v" "min_quorum = 3"

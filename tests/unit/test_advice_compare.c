@@ -72,25 +72,22 @@ static const struct {
     struct score before, after;
     bool sets_only, cuts;
 } gains[] = {
-    {"a setting that makes the first fault miss the leader",
-     {.seen.on_leader = 1},
+    {"a setting that makes the first fault miss the leader", .before.seen.on_leader = 1,
      .sets_only = true},
-    {"an operator who moves the leader away first", {.seen.on_leader = 1}, .cuts = true},
-    {"a setting that spares the leader a later fault",
-     {.seen.on_leader = 5},
-     {.seen.on_leader = 1},
-     true,
-     true},
+    {"an operator who moves the leader away first", .before.seen.on_leader = 1, .cuts = true},
+    {"a setting that spares the leader a later fault", .before.seen.on_leader = 5,
+     .after.seen.on_leader = 1, .sets_only = true, .cuts = true},
     {"a longer timeout, so that the fault comes before any leader",
      .after = {.server_timeouts_ns = 1, .early_faults = 1}},
     {"or so that it finds no target", .after = {.server_timeouts_ns = 1, .targetless = 1}},
     {"a longer timeout that only moves a bystander",
      .after = {.server_timeouts_ns = 1, .early_faults = 2, .targetless = 2}, .cuts = true},
-    {"added nodes that take the fault off a replica",
-     {.seen.on_replica = 1},
-     {.node_count = 5, .seen.off_replica = 1}},
-    {"requests that still wait instead of failing", {.figures[FIGURE_FAILED] = 9}, {.pending = 9}},
-    {"one more request on its way", {.figures[FIGURE_FAILED] = 9}, {.pending = 1}, .cuts = true},
+    {"added nodes that take the fault off a replica", .before.seen.on_replica = 1,
+     .after = {.node_count = 5, .seen.off_replica = 1}},
+    {"requests that still wait instead of failing", .before.figures[FIGURE_FAILED] = 9,
+     .after.pending = 9},
+    {"one more request on its way", .before.figures[FIGURE_FAILED] = 9, .after.pending = 1,
+     .cuts = true},
 };
 
 /* Returns 13 runs like `score`, with that measure. */
