@@ -221,7 +221,7 @@ static const char *harm_text(const struct timeline *timeline, enum harm_id id, s
                           name_of(explain, node))
                     : "From here on, some committed entries were not applied on any node";
     if (id == HARM_membership_lost)
-        return str("%s was removed for good, so it gets no entries and cannot be elected",
+        return str("Nothing added %s back, so it gets no entries and cannot be elected",
                    name_of(explain, node));
     if (id == HARM_backlog && part.partition == timeline->part.partition)
         return str("For %s, most requests were slow", str_span(interval_length_ns(part.time)));

@@ -32,6 +32,7 @@ struct timeline {
     struct raft_set replicas;      /* at any time of the run */
     struct timeline_event *events; /* belongs to the string scope */
     size_t count;
+    bool is_about_terms; /* the verdict counts terms or failed elections */
     bool named_session_timeout;
 };
 

@@ -17,14 +17,23 @@ static bool shows_outage(const struct timeline *timeline, uint32_t index)
            overlaps_period(timeline->period, outage->begin_ns, outage->end_ns);
 }
 
-/* Says how the leader was lost. Returns "" if the row of the fault that killed it does. */
-static const char *loss_text(const struct explain *explain, uint32_t index)
+/* Returns true if the fault's own row says that the leader was killed, paused or isolated. */
+static bool fault_row_tells_loss(const struct explain *explain, uint32_t index)
 {
     const struct episode *outage = &explain->page.episodes[index];
     const struct deed *fault = fault_causing_outage(explain, outage);
+    const uint64_t evident = EFFECT(KILLS) | EFFECT(PAUSES) | EFFECT(PARTITIONS);
+    return fault && action_does(fault->action, evident) && !fault->side_count &&
+           fault->began_ns == outage->begin_ns && raft_set_count(&fault->hit) == 1 &&
+           raft_set_has(&fault->hit, outage->lost);
+}
+
+/* Says how the leader was lost, unless the fault's row does. */
+static const char *loss_text(const struct explain *explain, uint32_t index)
+{
+    const struct episode *outage = &explain->page.episodes[index];
     const char *cause = cause_text(explain, index);
-    if (fault && action_does(fault->action, EFFECT(KILLS)) && fault->began_ns == outage->begin_ns &&
-        raft_set_count(&fault->hit) == 1 && raft_set_has(&fault->hit, outage->lost))
+    if (fault_row_tells_loss(explain, index))
         return "";
     if (was_stopped_by_write(explain, index))
         return str("%s was the %s. %s.", name_of(explain, outage->lost), leader_noun(explain),
@@ -72,9 +81,9 @@ static const char *outage_end_text(const struct explain *explain, const struct e
 {
     const char *length = str_span(outage_duration_ns(explain->run, outage));
     if (outage->outcome == OUTCOME_OPEN)
-        return str("The run ended, after %s without a working %s", length, leader_noun(explain));
-    return str("%s began to work as %s, after %s without one", name_of(explain, outage->leader),
-               leader_noun(explain), length);
+        return str("The run ended after %s without a working %s", length, leader_noun(explain));
+    return str("%s took over after %s without a working %s", name_of(explain, outage->leader),
+               length, leader_noun(explain));
 }
 
 /* A stall that the leader outlasts is one row. Only the main outage has details without -v. */
@@ -82,7 +91,7 @@ static void add_outage_start(struct timeline *timeline, uint32_t index)
 {
     const struct explain *explain = timeline->explain;
     const struct episode *outage = &explain->page.episodes[index];
-    const char *lost = name_of(explain, outage->lost), *noun = leader_noun(explain);
+    const char *lost = name_of(explain, outage->lost);
     uint64_t length_ns = outage_duration_ns(explain->run, outage);
     bool is_main = index == timeline->outage, has_details = is_main || !is_brief(explain);
     struct timeline_event loss = {.at_ns = outage->begin_ns,
@@ -95,11 +104,12 @@ static void add_outage_start(struct timeline *timeline, uint32_t index)
         loss.repeat = str("%s stalled", lost);
         loss.length_ns = length_ns;
         loss.notable = true;
-    } else if (index) {
-        loss.repeat =
-            explain->watch->lost_leaders[index].up ? str("a running %s was lost", noun) : NULL;
     }
     timeline_add_event(timeline, loss);
+    timeline_add_event(timeline,
+                       (struct timeline_event){.at_ns = outage->begin_ns,
+                                               .text = failed_transfer_text(explain, index),
+                                               .notable = true});
     if (index && has_details)
         add_lost_leader(timeline, index);
 }
@@ -204,6 +214,7 @@ static void add_campaign(struct timeline *timeline, uint32_t at)
                       .text = SENTENCES(delay, timeout, campaign_text(explain, at)),
                       .repeat = repeat,
                       .begins_row = true,
+                      .notable = timeline->is_about_terms && !campaign->won && !campaign->prevote,
                       .essential = is_winner ||
                                    (outage && at == deposing_campaign(explain, timeline->outage))});
 }

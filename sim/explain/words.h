@@ -60,6 +60,8 @@ const struct deed *fault_causing_outage(const struct explain *explain,
 const char *dial_failure_phrase(const struct deed *fault);
 /* Returns a phrase that names the fault, as in "the crash of n1 (line 24)". */
 const char *fault_phrase_text(const struct explain *explain, const struct deed *fault);
+/* The same without the article and the line. */
+const char *fault_description_text(const struct explain *explain, const struct deed *fault);
 /* Returns a clause such as " because of a crash (line 24)" for a sentence that already names the
  * node. Returns "" if `fault` is NULL. */
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault);

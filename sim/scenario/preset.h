@@ -49,6 +49,7 @@ struct preset_gap {
     const char *sentence;          /* every command prints it as a note */
     const char *why_waits_unknown; /* a phrase, if clients' waits cannot be judged; or NULL */
     bool is_in_library; /* the gap is in the Raft library, so a backend does not have it */
+    bool is_in_syncs;   /* it matters if syncs are slow; any other gap matters in a failover */
 };
 
 /* Systems in which each part of the data elects its own leader, without a controller. */

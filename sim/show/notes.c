@@ -393,10 +393,10 @@ static bool is_about_other_runs(const struct note *note)
            note->write == warn_if_quorum_needs_one_zone;
 }
 
-void notes_print_about_run(const struct scenario *scenario, struct doc *doc)
+void notes_print_about_run(const struct scenario *scenario, bool gap_matters, struct doc *doc)
 {
     for (const struct note *note = notes; note < notes + countof(notes); note++)
-        if (!is_about_other_runs(note))
+        if (!is_about_other_runs(note) && (gap_matters || note->write != describe_preset_gap))
             print_note(note, NULL, note->write(scenario), doc);
 }
 

@@ -17,8 +17,9 @@ const char *idle_leader_warning(const struct scenario *scenario);
 bool scenario_has_notes(const struct scenario *scenario);
 /* Prints a paragraph for each note. `whose` names one of several scenarios; it may be NULL. */
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc);
-/* Prints only the notes that bear on what happened in a run of the scenario. */
-void notes_print_about_run(const struct scenario *scenario, struct doc *doc);
+/* Prints only the notes that bear on what happened in a run of the scenario. `gap_matters` says
+ * whether what the preset leaves out does. */
+void notes_print_about_run(const struct scenario *scenario, bool gap_matters, struct doc *doc);
 /* Prints the notes of several scenarios. A note that applies to more than one is printed only
  * once. `names` has a name for each scenario. */
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,

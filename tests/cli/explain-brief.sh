@@ -52,10 +52,10 @@ explain_timeline()
     run_explain s.json
 }
 explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "23.7s", "do": "crash", "node": "leader"}'
-tells "a PASS has the timeline of its longest outage" "The leader n3 crashed" "after 1.61 s without one"
+tells "a PASS has the timeline of its longest outage" "The leader n3 crashed" "after 1.61 s without a working leader"
 run_explain s.json --set duration=200s --set 'timeline=[{"at": "4s", "do": "pause", "node": "all", "for": "150s"},
     {"at": "199s", "do": "loss", "probability": "99%"}]'
-tells "an outage that never ends is shown" "199.059 s The leader n3 stopped" "The run ended, after 23.2 s without a working leader."
+tells "an outage that never ends is shown" "199.059 s The leader n3 stopped" "The run ended after 23.2 s without a working leader."
 tells "  and so is a longer one that adds to the total" "n3 resumed 150 s later"
 explain_timeline '{"at": "4s", "do": "isolate", "node": "follower"}'
 tells "a follower's failed campaigns are one row" "n2 asked for pre-votes without success 11 times"
@@ -76,12 +76,12 @@ tells "an outage that never ends comes before a longer one" "TIMELINE 29.500 s n
 holds "  and a longer run is not offered as the fix" lacks duration
 run_explain fatal.json --set duration=400s --set 'timeline[0]={"at": "5s", "do": "crash", "node": "all", "for": "300s"}' \
     --set 'timeline[1].at=395s'
-tells "  however long that one was" "395.000 s n1, n2 and n3 crashed" "The run ended, after 5.76 s"
+tells "  however long that one was" "395.000 s n1, n2 and n3 crashed" "The run ended after 5.76 s"
 plan slow-start '{"duration": "60s", '"$etcd"', "timeline": [{"at": "40s", "do": "crash", "node": "leader", "for": "3s"},
  {"at": "0s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]], "for": "20s"}]}'
 run_explain slow-start.json
 holds "a long startup comes before a normal failover" \
-    eval 'says "No two voters could reach each other" "after 20.3 s without one" && lacks crashed'
+    eval 'says "No two voters could reach each other" "after 20.3 s without a working leader" && lacks crashed'
 
 # Runs explain on a Kafka cluster in which b1 crashes and a second fault follows.
 # Arguments: the second fault's timeline entry, flags.

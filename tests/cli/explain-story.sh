@@ -25,7 +25,7 @@ raft '"objectives": {"failover_ms@late": "<= 100ms"}, "windows": {"late": ["11s"
     "timeline": [{"at": "3s", "do": "pause", "node": "all", "for": "5s"}, {"at": "12s", "do": "crash", "node": "leader", "for": "4s"}]'
 explain
 holds "the outage that missed the objective is told, although another is longer" \
-    eval 'says "12.000 s The leader n3 crashed" "after 1.61 s without one" && lacks resumed'
+    eval 'says "12.000 s The leader n3 crashed" "after 1.61 s without a working leader" && lacks resumed'
 
 kafka "$replicated" '"clients": ['"$producer"'], "objectives": {"client.wait_ms": "<= 3s"},
     "timeline": [{"at": "10s", "do": "disk-slow", "node": "partition-leader:t/0", "fsync": "600ms", "for": "10s"}]'
@@ -83,4 +83,4 @@ holds "too many terms are shown as the campaigns of the isolated nodes, each in 
 raft '"objectives": {"outage.total_ms": "<= 2s"},
     "timeline": [{"at": "3s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "12s", "do": "crash", "node": "leader"}]'
 explain
-holds "a total has each of its outages" says_like "3.000 s The leader n. crashed.* without one.* 12.000 s The leader n. crashed.* without one"
+holds "a total has each of its outages" says_like "3.000 s The leader n. crashed.* took over.* 12.000 s The leader n. crashed.* took over"

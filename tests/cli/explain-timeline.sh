@@ -23,12 +23,12 @@ holds "  JSON lists apart the partitions that lost one leader but recovered at d
     jq -e '.timeline.partition == "t/0" and .partition_outages[0].partition == "t/0" and ([.partition_outages[] | select(.from_ms == 10000)] | length == 2)' "$folder/out"
 
 explain_kafka '"partitions": 6, "min_insync_replicas": 2' '{"at": "10s", "do": "stop", "node": "b3", "for": "45s"}, '"$(crash 25s b2 15s)"
-holds "a broker that was down for longer than its session is not refused" eval 'says "b2 started again" && lacks "old session"'
+holds "a broker that was down for longer than its session is not refused" eval 'says "b2 restarted" && lacks "old session"'
 tells "  the ISR is too small" "below min.insync.replicas (2)"
 
 explain_kafka '"partitions": 2, "replication_factor": 1' '{"at": "10s", "do": "stop", "node": "b1", "for": "50s"}'
 holds "an only replica that is down neither waits for its session nor rejects writes" \
-    eval 'says "the replication factor is 1" "b1 started again" && lacks -E "old session|rejected"'
+    eval 'says "the replication factor is 1" "b1 restarted" && lacks -E "old session|rejected"'
 
 explain_kafka '"partitions": 4, "min_insync_replicas": 2' '{"at": "10s", "do": "cut", "from": "b1", "to": ["b2", "b3"], "both": true, "for": "20s"}'
 holds "the timeline is about the verdict's partition" says_like "^WARN (t/[0-3]) had a leader that reached no follower .* TIMELINE OF \1 "
@@ -70,7 +70,7 @@ holds "a dead broker does not wait for the old controller" eval 'says "session e
 
 explain_kafka '"partitions": 1' '{"at": "10s", "do": "cut", "from": "b1", "to": ["b2", "b3"], "both": true, "for": "20s"}'
 holds "TCP's retransmission explains the time from a link's return to the first write" \
-    says_like "link failure .line [0-9]*. ended. 3[67].[0-9]* s The fetch .* because a TCP packet was lost 8 times.* A write was acknowledged"
+    says_like "link failure .* until 30.000 s .* 3[67].[0-9]* s The fetch .* because a TCP packet was lost 8 times.* A write was acknowledged"
 
 explain_kafka '"partitions": 1, "replication_factor": 1' '{"at": "10s", "do": "stop", "node": "b1"}' --format json
 holds "JSON has the time of each row" \
@@ -117,8 +117,8 @@ holds "a producer's wait for a dead leader is told after the election" \
 pauses=$(for at in 11 12 13 14 15 16 17 30 31 32 33; do printf '{"at": "%ss", "do": "pause", "node": "b3", "for": "100ms"},\n' "$at"; done)
 explain_kafka '"partitions": 1, "min_insync_replicas": 3' "$(crash 10s b2 30s), $pauses"'{"at": "24s", "do": "pause", "node": "b1", "for": "100ms"},
     {"at": "26s", "do": "disk-slow", "node": "b3", "fsync": "20ms", "for": "14s"}'
-tells "a long timeline keeps a fault on the leader, and the start of a fault whose end it shows" \
-    "rows are left out" "24.000 s The process pause on b1" "26.000 s The disk slowdown on b3"
+tells "a long timeline keeps every fault, with its end" \
+    "rows are left out" "24.000 s b1 was paused until 24.100 s" "26.000 s b3's disk was slow until 40.000 s"
 
 explain_kafka '"partitions": 1' "$(crash 10s b1 20s)" --format json
 holds "JSON's timeline names the fault" \
@@ -148,4 +148,4 @@ plan wait '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
     {"at": "17s", "do": "isolate", "node": "follower", "for": "100ms"}]}'
 "$program" explain "$folder/wait.json" --runs 1 --jobs 1 >"$folder/out"
 holds "a client that waits for a working Raft leader gets the faults during its wait" \
-    says_like "8.000 s The state machine stall [^.]* began.* 12.000 s The state machine stall [^.]* ended.* Client 1 completed a command"
+    says_like "8.000 s There was a state machine stall on all nodes until 12.000 s .* Client 1 completed a command"

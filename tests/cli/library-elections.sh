@@ -22,7 +22,7 @@ tells "  with each node's role, term, last entry and voters" 'all have the voter
 tells "  and the refuser's evidence" 'n2 refused (it was in term 5), but replied with term 3 instead of its own' \
     'n1 refused (its log was newer)'
 holds "  each repeated pre-vote is a round" says_like 'pre-votes without success [0-9]{2,3} times.* It campaigned [0-9]{2} times'
-holds "  and an operator gets no advice" lacks -E 'Survive it|Start n3|QUORUM BACK'
+holds "  and an operator gets no advice" lacks -E 'RERUNS|Start n3|QUORUM BACK'
 expect "JSON has the same" 0 "$program" explain "$folder/behind.json" --backend "$folder/libbuggy.so" --format json
 holds "  for each node" json_has '[.end_state[].what] == ["", "n1", "n2", "n3"] and .reruns == null'
 

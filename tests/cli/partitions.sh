@@ -180,7 +180,7 @@ holds "a follower that keeps up is not blamed for having a fault" \
 explain_faults '{"at": "5s", "do": "crash", "node": "b2", "for": "25s"},
     {"at": "5s", "do": "crash", "node": "b3"}, {"at": "16s", "do": "crash", "node": "b1"}'
 holds "a replica that restarts outside the ISR is not elected" \
-    eval 'says_like "No replica could be elected\. .*b2 started again" && lacks "b2 was elected"'
+    eval 'says_like "No replica could be elected\. .*b2 restarted" && lacks "b2 was elected"'
 
 "$program" run scenarios/random-brokers-chronik.json --seed 20 -v >"$folder/out"
 holds "overlapping stalls count each of the 9 partitions at most once" says_like "orders/1 and [1-8] more: 121 s"

@@ -33,7 +33,7 @@ def breaches(explained: Json, text: str) -> Iterator[str]:
     if measure in ("failover_ms", "client.wait_ms", "outage.longest_ms") and not has_length(rows, subject["to_ms"] - subject["from_ms"]):
         yield f"no row of the default text has the figure of {measure}"
     for row in timeline["words"]:
-        for line in re.findall(r"(\(line \d+\)) began", row["text"]):
+        for line in re.findall(r"until [\d.]+ s (\(line \d+\))", row["text"]):
             if line not in rows:
                 yield f"the default text leaves out the fault in {line}"
 

@@ -192,7 +192,7 @@ def faults_are_named(ctx):
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
            "was wiped": "wipe", "was destroyed": "destroy", "restarted with a new address": "new-address",
-           "stopped when a disk write failed": "disk-full"}
+           "exited when a disk write failed": "disk-full"}
 
 
 def was_taken_down_by(ctx, node, how, begin, end):
@@ -209,7 +209,7 @@ def went_down(ctx, at, node, how):
     return ctx.facts.find("crashed", *at, node=node) and was_taken_down_by(ctx, node, how, *at)
 
 
-@checks_sentence("At {t} {n} exited")
+@checks_sentence("At {t} {n} exited(?! when a disk)")
 def exited(ctx, at, node):
     """Checks that the node exited by itself, in a panic or after its removal."""
     return any("panic" in one["why"] or "remov" in one["why"] for one in ctx.facts.find("crashed", *at, node=node))

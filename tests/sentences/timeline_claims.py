@@ -117,12 +117,12 @@ def started_at_zero(ctx):
     return ctx.at.low == 0
 
 
-@checks_sentence("^{n} began to work as (?:leader|controller), after {d} without one")
+@checks_sentence("^{n} took over after {d} without a working")
 def outage_ended(ctx, node, length):
     return any(one.leader == node and length.contains(one.end - one.begin) for one in ends_now(ctx))
 
 
-@checks_sentence("^The run ended, after {d} without a working")
+@checks_sentence("^The run ended after {d} without a working")
 def run_ended_in_outage(ctx, length):
     return ctx.at.contains(ctx.facts.end) and last_outage_matches(ctx, length)
 
@@ -169,8 +169,6 @@ def repeats_add_up(ctx, what, count, last, total):
         outages = [one for one in facts.outages[1:] if period.contains(one.end) and one.leader and one not in resumed]
     elif what == "the vote was split":
         return count <= len({one["term"] for one in facts.find("campaign", *period, prevote=False)})
-    elif what.startswith("a running "):
-        return count <= sum(period.contains(one.begin) for one in facts.outages)
     else:
         raise Unknown
     return len(outages) == count and total.contains(sum(one.end - one.begin for one in outages))
@@ -189,11 +187,24 @@ def some_write_took(ctx, took):
 
 # ---- faults and processes ----
 
-@checks_sentence(r"^The {w} \(line {i}\) (?=began|ended|took place|was requested){w}(?: \(.*\))?\.$")
-def fault_row_matches(ctx, words, line, verb):
-    at = ctx.at
-    return any(describes_fault(fault, words) and at.contains(fault.end if verb == "ended" else fault.begin)
+@checks_sentence(r"^(?:There was|The) (?:an? )?{w}(?: until {t})? \(line {i}\)(?: was requested)?\.$")
+def fault_row_matches(ctx, words, end, line):
+    if re.match("leader |controller |disks of ", words):
+        raise Unknown
+    return any(describes_fault(fault, words) and ctx.at.contains(fault.begin) and (not end or end.contains(fault.end))
                for fault in faults_on_line(ctx, line))
+
+
+CONDITIONS = {"paused": "pause", "isolated": "isolate", "slowly": "slow", "slow": "disk-slow", "stalled": "disk-stall",
+              "full": "disk-full"}
+
+
+@checks_sentence(r"^(?:The leader |The controller |The disks of )?{ns}(?:'s disk)? (?:was|were|ran) "
+                 rf"(?=(?:{'|'.join(CONDITIONS)}) ){{w}}(?: until {{t}})? \(line {{i}}\)\.$")
+def condition_row_matches(ctx, nodes, condition, end, line):
+    faults = [fault for fault in faults_on_line(ctx, line) if ctx.at.contains(fault.begin)]
+    return nodes == {node for fault in faults for node in fault.nodes} and all(
+        fault.entry["do"] == CONDITIONS[condition] and (not end or end.contains(fault.end)) for fault in faults)
 
 
 @checks_sentence(r"^(?:The leader |The controller )?{ns} (?=crashed|lost power|got SIGTERM){w} \(line {i}\)\.$")
@@ -205,7 +216,7 @@ def ended_process_row_matches(ctx, nodes, verb, line):
         for fault in faults)
 
 
-@checks_sentence("^{n} started again")
+@checks_sentence("^{n} restarted(?! with a new)")
 def started_again(ctx, node):
     return ctx.facts.find("started", max(1, ctx.at.low), ctx.at.high, node=node)
 

@@ -97,22 +97,30 @@ NOUNS = {"pause": "process pause", "isolate": "network isolation", "cut": "link 
          "disk-stall": "disk stall", "hold": "stalled traffic", "reassign": "reassignment"}
 
 
-@checks(r"The <w> \(line <i>\) (?:began|was requested)")
-def fault_began(ctx, fault, line):
+def fault_matches(ctx, noun, nodes, end, line):
     entry = action_on_line(ctx, line)
     hit = {one["node"] for one in ctx.now("action_begin", item=line - 2)} - {None}
-    named = set(re.findall(r"\b[bc]\d\b", fault))
-    return (entry and fault.replace("network partition", "network isolation").startswith(NOUNS[entry["do"]])
-            and (not hit or not named or hit & named))
+    return (entry and noun.replace("network partition", "network isolation").startswith(NOUNS[entry["do"]])
+            and (not hit or not nodes or hit & nodes) and (not end or ctx.trace.find("action_end", *end, item=line - 2)))
 
 
-@checks(r"The <w> \(line <i>\) ended")
-def fault_ended(ctx, fault, line):
-    entry = action_on_line(ctx, line, "action_end")
-    return entry and fault.replace("network partition", "network isolation") == NOUNS[entry["do"]]
+@checks(r"There was (?:an? )?<w>(?: until <t>)? \(line <i>\)")
+def fault_began(ctx, fault, end, line):
+    return fault_matches(ctx, fault, set(re.findall(r"\b[bc]\d\b", fault)), end, line)
 
 
-@checks("<n> started again")
+@checks(r"The <w> \(line <i>\) was requested")
+def action_was_requested(ctx, action, line):
+    return fault_began(ctx, action, None, line)
+
+
+@checks(r"(?:The controller |The disks of )?<ns>(?:'s disk)? (?:was|were) (?=paused|isolated|stalled)<w>(?: until <t>)? \(line <i>\)")
+def condition_began(ctx, nodes, condition, end, line):
+    action = {"paused": "pause", "isolated": "isolate", "stalled": "disk-stall"}[condition]
+    return fault_matches(ctx, NOUNS[action], nodes, end, line)
+
+
+@checks("<n> restarted")
 def started(ctx, node):
     return ctx.now("started", node=node, how="again")
 
