@@ -1,0 +1,63 @@
+# Tests the timelines of reported incidents: each has the rows that explain its verdict, and states each fact once.
+. tests/cli/lib/claims.sh
+
+timeline() # incident, flags: keeps the text before the reruns
+{
+    "$program" explain "tests/cli/incidents/$1.json" --runs 1 --jobs 1 "${@:2}" 2>"$folder/err" |
+        sed -E '/^(RERUNS|Causes?:|Likely causes?:)/,$d' >"$folder/out"
+}
+
+timeline churn --set 'clients[0].propose.every=2s'
+holds "term churn is told with the campaigns of both isolated nodes" \
+    says_like "^WARN there was term churn.* n1 and n4 were isolated until 89.400 s .line 10.* n4 campaigned without success [0-9]+ times"
+tells "  also those of the second" "n1 campaigned without success"
+holds "  and without the client, which it is not about" lacks -i "client 1"
+holds "  or a note on slow syncs" lacks "Note:"
+
+timeline pruned-server
+tells "a server that autopilot removed is told with its removal and its return" "n2 got SIGTERM (line 6)." \
+    "autopilot on the leader n3 removed it as dead" "Nothing added n2 back" "280.121 s n2 restarted."
+holds "  and without a note on failovers, because there was none" lacks "Note:"
+
+beyond_sample || exit 0
+timeline churn --set duration=30s --set 'timeline=[{"at": "20s", "do": "disk-slow", "node": "all", "fsync": "1s", "for": "2s"}]'
+tells "a run with slow syncs has that note" "Note: NATS syncs its log"
+timeline churn --set duration=40s --set 'timeline=[{"at": "20s", "do": "pause", "node": "leader", "for": "12s"}]'
+holds "a paused leader has one row, with the end of the pause" \
+    eval 'says_like "20.000 s The leader n. was paused until 32.000 s" && lacks -E "was paused\.|ended"'
+
+timeline not-split
+tells "votes that slow disks delayed came too late" "The disks of n1, n2 and n3 were slow until 46.400 s (line 9)." \
+    "granted the vote too late" "n1 took over after 28.4 s without a working leader." "Note: A real Redpanda candidate"
+holds "  and were not split" lacks "was split"
+
+timeline bystander
+tells "a total has both the failover and the stalls" "The leader n4 exited when a disk write failed." "n2 stalled 11 times" "n3 exited."
+holds "  and the leader exits once" lacks "n4 exited."
+
+timeline backlog
+holds "a backlog is told with the slow disk behind it" says_like "the slowest request took 2.43 s.* b1's disk was slow until 57.300 s.* For 22.4 s, most requests were slow"
+
+timeline dead-member
+tells "the requests that a dead member held are counted" "The leader n3 lost power (line 11)." "18 requests of client 1"
+holds "  and it loses power once" lacks "lost power."
+
+timeline lossy-leader
+tells "a client's wait for a lossy leader has the verdict's length" "was 3.08 s" "There was packet loss from n3" "after a wait of 3.08 s"
+
+timeline lost-records
+holds "lost records follow the leader that was isolated" \
+    says_like "b1 was isolated until 84.100 s.* b1 still acted as the leader.* lacked 102 acknowledged records in all.* b1's log was truncated"
+
+timeline no-target
+tells "a wait for a hung disk is told although a later fault has no target" "b1's disk was stalled until 85.400 s" "after a wait of 59.8 s"
+
+timeline slow-broker
+tells "a record that queued is told with the slow disk" "writes waited for b1's disk" "was acknowledged 23.8 s later"
+
+timeline stale-consumer
+holds "a consumer waits until the old leader learns that it was replaced" \
+    says_like "n2 was elected.* n1 learned that it was no longer the leader.* Group app received records, after a wait of 53.9 s"
+
+timeline two-replicas
+tells "both faults of one long wait are told" "b1 was paused until 80.600 s" "b1's disk was stalled until 140.700 s" "below min.insync.replicas"
