@@ -38,7 +38,8 @@ static const char *loss_text(const struct explain *explain, uint32_t index)
     if (was_stopped_by_write(explain, index))
         return str("%s was the %s. %s.", name_of(explain, outage->lost), leader_noun(explain),
                    str_capital(cause));
-    return str("The %s %s.", leader_noun(explain), cause);
+    return SENTENCES(str("The %s %s.", leader_noun(explain), cause),
+                     failed_transfer_text(explain, index));
 }
 
 /* Without -v, only one delayed message is listed, and none that a fault blocked while it lasted. */
@@ -106,10 +107,6 @@ static void add_outage_start(struct timeline *timeline, uint32_t index)
         loss.notable = true;
     }
     timeline_add_event(timeline, loss);
-    timeline_add_event(timeline,
-                       (struct timeline_event){.at_ns = outage->begin_ns,
-                                               .text = failed_transfer_text(explain, index),
-                                               .notable = true});
     if (index && has_details)
         add_lost_leader(timeline, index);
 }

@@ -25,6 +25,9 @@ tells "a run with slow syncs has that note" "Note: NATS syncs its log"
 timeline churn --set duration=40s --set 'timeline=[{"at": "20s", "do": "pause", "node": "leader", "for": "12s"}]'
 holds "a paused leader has one row, with the end of the pause" \
     eval 'says_like "20.000 s The leader n. was paused until 32.000 s" && lacks -E "was paused\.|ended"'
+timeline churn --set duration=40s --set 'timeline=[{"at": "19s", "do": "crash", "node": "n2", "for": "15s"},
+    {"at": "20s", "do": "pause", "node": ["n1", "n2"], "for": "12s"}]'
+holds "a node that was down is not said to be paused" eval 'says "There was a process pause on n1 and n2" && lacks "were paused"'
 
 timeline not-split
 tells "votes that slow disks delayed came too late" "The disks of n1, n2 and n3 were slow until 46.400 s (line 9)." \

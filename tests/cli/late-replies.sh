@@ -43,7 +43,7 @@ check_metrics "  but not without applies_between_writes" \
 always=(--set 'timeline=[]' --set 'clients[0].propose.every=20ms')
 check_metrics "  and both syncs of a write count towards its 25 ms" '."client.outage_ms" > 160' nomad "${always[@]}" --set disk.fsync=20ms
 "$program" explain "$folder/nomad.json" --runs 1 "${always[@]}" --set disk.fsync=150ms >"$folder/out"
-tells "explain advises a faster disk for such outages" "Use faster, healthy disks"
+holds "explain advises a faster disk for such outages" advised "Use faster, healthy disks"
 
 write_scenario etcd etcd-3.6 "$slow"': "800ms"'
 check_metrics "etcd is down while its database delays all replies for over a second" '."outage.total_ms" > 6000' etcd

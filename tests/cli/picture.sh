@@ -147,7 +147,7 @@ holds "a limit on a total is not drawn on one of its outages" pass_shows "'outag
 holds "a pass without a failover is about its fault, and not the cold start" pass_shows "
     facts['subject'] == {'at': 5e6, 'end': 8e6} and 'crashed' in $rows" \
     --set "$follower" --set 'objectives={"convergence_ms": "<= 9s"}'
-holds "a short wait is told with the fault that it happened under" pass_shows "'The added latency' in $rows" \
+holds "a short wait is told with the fault that it happened under" pass_shows "'There was added latency' in $rows" \
     --set 'objectives={"client.wait_ms": "<= 9s"}' --set 'timeline=[{"at": "3s", "do": "crash", "node": "follower", "for": "1s"},
         {"at": "6s", "do": "delay", "to": "leader", "add": "100ms", "for": "2s"}]'
 holds "no limit begins where a partition's handover ends" pass_shows "facts['subject']['at'] > 9e6 and 'limit' not in facts" \

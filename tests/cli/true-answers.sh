@@ -37,10 +37,10 @@ holds "the wait that a fix leaves excludes the cold start" \
 
 stall='{"at": "10s", "do": "apply-stall", "node": "leader", "for": "20s"}'
 write_scenario nomad "$stall" && run_explain -v
-tells "a stalled state machine gets advice" "Keep the state machine from stalling"
+holds "a stalled state machine gets advice" advised "Keep the state machine from stalling"
 holds "  which does not tell Nomad's users to defragment" lacks efragment
 write_scenario etcd-3.6 "$stall" && run_explain -v
-tells "  but does tell etcd's" "Defragment only followers"
+holds "  but does tell etcd's" advised "Defragment only followers"
 
 plan s '{"duration": "14s", "network": {"latency": {"lognormal": ["1ms", 0.5]}},
     "cluster": {"nodes": ["b1", "b2", "b3", "b4", "b5", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},

@@ -429,7 +429,7 @@ def were_down(ctx, nodes):
     return nodes <= ctx.facts.voters and all(not nodes & state.up for state in ctx.states())
 
 
-@checks_sentence("^{ns} (?:was|were) paused")
+@checks_sentence("^{ns} (?:was|were) paused(?! until)")
 def were_paused(ctx, nodes):
     paused = {node for fault in ctx.facts.faults_between(*ctx.during, "pause") for node in fault.nodes}
     return nodes <= paused & ctx.facts.voters and all(nodes <= state.blocked for state in ctx.states())
@@ -454,7 +454,7 @@ def were_cut_off(ctx, nodes, other):
                for state in ctx.states() for node in nodes)
 
 
-@checks_sentence("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
+@checks_sentence("^{ns} (?:was|were) (?:down|paused(?! until)|blocked by|cut off).*line {i}")
 def cited_fault_explains_absence(ctx, nodes, line):
     """Checks that the action on this scenario line can cause the state that the sentence names, such as "paused", and
     that the trace shows its effect on each node. Nodes that cannot dial each other send nothing that could show it."""

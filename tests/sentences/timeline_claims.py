@@ -202,6 +202,8 @@ CONDITIONS = {"paused": "pause", "isolated": "isolate", "slowly": "slow", "slow"
 @checks_sentence(r"^(?:The leader |The controller |The disks of )?{ns}(?:'s disk)? (?:was|were|ran) "
                  rf"(?=(?:{'|'.join(CONDITIONS)}) ){{w}}(?: until {{t}})? \(line {{i}}\)\.$")
 def condition_row_matches(ctx, nodes, condition, end, line):
+    if condition == "paused" and not end:  # The row of a lost quorum has the same words.
+        raise Unknown
     faults = [fault for fault in faults_on_line(ctx, line) if ctx.at.contains(fault.begin)]
     return nodes == {node for fault in faults for node in fault.nodes} and all(
         fault.entry["do"] == CONDITIONS[condition] and (not end or end.contains(fault.end)) for fault in faults)
