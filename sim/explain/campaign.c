@@ -47,8 +47,8 @@ enum request_outcome vote_request_outcome(const struct campaign *campaign,
         return of_refusal(ballot);
     if (heard && ballot->arrived_ns != NONE_NS)
         return ANSWER_REFUSED;
-    if (ballot->answer_lost && ballot->granted)
-        return ANSWER_REPLY_LOST;
+    if (ballot->answer_lost && ballot->granted && !ballot->held)
+        return late ? ANSWER_ASKED_LATE : ANSWER_REPLY_LOST;
     /* A connection may hold a request until its receiver goes down, long after the campaign. */
     if (ballot->lost == 1 + LOSS_DOWN && campaign->ended && ballot->lost_ns > campaign->ended_ns)
         return ANSWER_TRAVELS;

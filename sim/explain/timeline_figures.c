@@ -73,6 +73,7 @@ static void add_requests(struct timeline *timeline, uint32_t client, enum reques
                         count > 1 ? str_counted(count, "request") : "A request", client,
                         IF(!set_empty(&nodes), " to %s", names_text(explain, &nodes)), result,
                         IF(last_ns > first_ns, ", the last at %s", str_at(last_ns))),
+            .of_client = true,
             .essential = client == timeline->part.client});
 }
 

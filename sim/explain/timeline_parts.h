@@ -18,7 +18,7 @@ struct timeline_event {
     uint64_t length_ns; /* what a folded row adds up, or 0 */
     uint32_t count;     /* how many events it stands for, once others are folded into it */
     bool begins_row;    /* it shares no row with the events before it */
-    bool of_client;     /* it ends a wait of a client or a partition */
+    bool of_client;     /* it is about requests, or a wait of a client or a partition */
     bool essential;     /* it is neither folded nor left out */
     bool notable;       /* it may be folded, but is not left out */
 };

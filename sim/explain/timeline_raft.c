@@ -73,8 +73,16 @@ static void add_lost_leader(struct timeline *timeline, uint32_t index)
     else if (was_heard && former->runs && (former->leads || outage->cause == CAUSE_REMOVAL))
         timeline_add(timeline, outage->begin_ns, str("%s kept sending %s", lost, heard));
     timeline_add(timeline, outage->begin_ns, late_heartbeat_text(explain, index));
-    add_delays(timeline, delays_of_lost_leader(explain, index), outage->begin_ns,
-               fault_causing_outage(explain, outage));
+    /* No one late message explains a challenger that had campaigned for several terms. */
+    uint32_t deposing = deposing_campaign(explain, index);
+    if (deposing != NO_CAMPAIGN && former->deposing_term > former->led_term + 1)
+        timeline_add(timeline, outage->begin_ns,
+                     translated(explain, "%s had raised the term to %" PRIu64,
+                                name_of(explain, explain->page.campaigns[deposing].node),
+                                former->deposing_term));
+    else
+        add_delays(timeline, delays_of_lost_leader(explain, index), outage->begin_ns,
+                   fault_causing_outage(explain, outage));
     timeline_add(timeline, outage->noticed_ns, step_down_text(explain, index));
 }
 

@@ -110,15 +110,18 @@ struct row {
     const char *text;
     uint32_t count; /* of the event in it that repeats most; 0 if none does */
     bool shown;
+    bool is_aside; /* it is only about clients, and the timeline is about a leader */
 };
 
-/* Returns the hidden row that stands for most events, or else the one nearest to either end. */
+/* Returns the hidden row that stands for most events, or else the one nearest to either end. Asides
+ * come last. */
 static struct row *next_row_to_show(struct row *rows, size_t count)
 {
     struct row *best = NULL;
     for (size_t step = 0; step < count; step++) {
         struct row *row = &rows[step % 2 ? count - 1 - step / 2 : step / 2];
-        if (!row->shown && (!best || row->count > best->count))
+        if (!row->shown && (!best || (row->is_aside == best->is_aside ? row->count > best->count
+                                                                      : best->is_aside)))
             best = row;
     }
     return best;
@@ -162,11 +165,13 @@ struct lines timeline_rows(struct timeline *timeline)
         if (!count || event->begins_row ||
             strcmp(str_at(rows[count - 1].at_ns), str_at(event->at_ns)) != 0) {
             rows = str_scope_grow(rows, count, sizeof *rows);
-            rows[count++] = (struct row){.at_ns = event->at_ns, .text = ""};
+            rows[count++] = (struct row){
+                .at_ns = event->at_ns, .text = "", .is_aside = timeline->part.kind == PART_LEADER};
         }
         struct row *row = &rows[count - 1];
         row->text = SENTENCES(row->text, with_full_stop(event->text));
         row->count = (uint32_t)max_u64(row->count, event->count);
+        row->is_aside &= event->of_client;
         row->shown |= event->essential || event->notable || !is_brief(timeline->explain);
     }
     choose_rows(rows, count);

@@ -78,8 +78,8 @@ holds "JSON has the time of each row" \
 
 explain_kafka '"partitions": 1, "replication_factor": 1' '{"at": "10s", "do": "isolate", "node": "b1", "for": "25s"}' \
     --set 'clients[0].at=c1' --set cluster.raft.preset=kraft-4.0
-holds "a longer session is not advised if it only keeps a leader that no client reaches" \
-    eval 'says "had no working leader" "RERUNS" && lacks "Lengthen the session"'
+holds "a longer session that only keeps a leader that no client reaches says that the harm is left" \
+    advised "Lengthen the session" "Harm left"
 
 explain_kafka '"partitions": 1' '{"at": "10s", "do": "isolate", "node": ["c1", "b1"], "for": "30s"}, '"$(crash 10s c2 25s)" -v
 holds "steps for a quorum that has returned are for next time, and name only the absent voters" \

@@ -66,7 +66,8 @@ check_run "a Vault server that autopilot removed fails a strict run" 1 "$vault" 
 tells "  as it runs, but stays out" "has not been a member since the leader removed it as dead" membership-lost
 cp "$folder/one.json" "$folder/pruned.json"
 expect "  explain names the removal" 0 "$program" explain "$folder/pruned.json" --runs 2
-tells "  and Vault's settings" "Nothing added n2 back" "min_quorum = 4" "cleanup_dead_servers = false)"
+tells "  which is for good" "Nothing added n2 back"
+holds "  and Vault's settings" eval 'advised "min_quorum = 4" && advised "cleanup_dead_servers = false)"'
 holds "  without denying the minimum that is set" lacks "no matter how few"
 check_run "  also after it left on SIGTERM" 1 "$vault" "$(at 30s stop '"follower"' 10s)" --strict --set cluster.raft.stop_leaves=true
 check_run "a server that stays down is no harm" 0 "$vault" "$(at 30s stop '"follower"')" --strict
