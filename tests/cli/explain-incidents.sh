@@ -1,11 +1,12 @@
 # Tests the timelines of reported incidents: each has the rows that explain its verdict, and states each fact once.
 . tests/cli/lib/claims.sh
 
-timeline() # incident, flags: keeps the text before the reruns
+before_reruns() # file, flags: keeps the text of explain before its causes and reruns
 {
-    "$program" explain "tests/cli/incidents/$1.json" --runs 1 --jobs 1 "${@:2}" 2>"$folder/err" |
-        sed -E '/^(RERUNS|Causes?:|Likely causes?:)/,$d' >"$folder/out"
+    "$program" explain "$@" --runs 1 --jobs 1 2>"$folder/err" | sed -E '/^(RERUNS|Causes?:|Likely causes?:)/,$d' >"$folder/out"
 }
+timeline() { before_reruns "tests/cli/incidents/$1.json" "${@:2}"; } # incident, flags
+plan_timeline() { plan own "$1" && before_reruns "$folder/own.json"; } # JSON
 
 timeline churn --set 'clients[0].propose.every=2s'
 holds "term churn is told with the campaigns of both isolated nodes" \
@@ -28,6 +29,29 @@ holds "a paused leader has one row, with the end of the pause" \
 timeline churn --set duration=40s --set 'timeline=[{"at": "19s", "do": "crash", "node": "n2", "for": "15s"},
     {"at": "20s", "do": "pause", "node": ["n1", "n2"], "for": "12s"}]'
 holds "a node that was down is not said to be paused" eval 'says "There was a process pause on n1 and n2" && lacks "were paused"'
+
+plan_timeline '{"seed": 381, "duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "nomad-1.8"}, "zones": ["a", "b", "c"]},
+    "network": {"latency": {"uniform": ["1ms", "4ms"]}}, "clients": [{"propose": {"every": "100ms"}, "timeout": "10s"}],
+    "timeline": [{"at": "26s", "do": "cut", "from": "leader", "to": "follower", "both": false, "for": "40s"}]}'
+holds "a leader is deposed by its challenger's term, not by a late heartbeat" \
+    eval 'says "was deposed although it was healthy. n1 had raised the term to 27." && lacks "held up"'
+plan_timeline '{"seed": 685, "duration": "100s", "cluster": {"nodes": 5, "raft": {"preset": "ratis"}}, "network": {"latency":
+    {"uniform": ["1ms", "4ms"]}}, "clients": [{"propose": {"every": "250ms"}, "timeout": "10s"}], "timeline": [{"at": "22s",
+    "do": "pause", "node": "leader", "for": "25s"}, {"at": "27s", "do": "apply-stall", "node": "leader", "for": "4s"}]}'
+tells "a stall that ended during its fault names the other fault that had to end" \
+    "would not have recovered by itself from the state machine stall on n3"
+plan_timeline '{"seed": 886, "duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.0"}}, "network": {"latency":
+    {"uniform": ["1ms", "4ms"]}}, "topics": [{"name": "pay", "partitions": 1, "replication_factor": 3,
+    "min_insync_replicas": 3}], "elector": {"timeout": "18s"}, "clients": [{"produce": {"topic": "pay", "every": "100ms",
+    "acks": "all"}}], "timeline": [{"at": "25s", "do": "crash", "node": "controller", "power": true, "for": "45s"}, {"at":
+    "50s", "do": "pause", "node": "partition-leader:pay/0", "for": "15s"}], "objectives": {"failover_ms": "<= 8s"}}'
+holds "a paused voter is not said to have granted a vote" eval 'says "n1 was unresponsive" && lacks "the reply was lost"'
+plan_timeline '{"seed": 445, "duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "kubeadm"}}, "network": {"latency":
+    {"uniform": ["1ms", "4ms"]}}, "disk": {"fsync": {"lognormal": ["300ms", 0.9]}}, "clients": [{"propose": {"every":
+    "100ms"}}, {"read": {"every": "500ms"}, "timeout": "2s"}], "timeline": [{"at": "28s", "do": "delay", "to": "leader",
+    "both": true, "add": "1200ms", "for": "8s"}, {"at": "53s", "do": "disk-slow", "node": "leader", "fsync": "1500ms",
+    "for": "40s"}], "objectives": {"failover_ms": "<= 3s"}}'
+holds "a failover's campaigns are shown before the clients' requests" eval 'says "18.306 s n1 asked for pre-votes" && lacks "requests of client"'
 
 timeline not-split
 tells "votes that slow disks delayed came too late" "The disks of n1, n2 and n3 were slow until 46.400 s (line 9)." \

@@ -25,7 +25,7 @@ expect "  but not where followers take entries meanwhile" 0 "$program" run -v "$
 # TCP makes these reruns, and those of `compare` below, six times as slow.
 "$program" explain -v "$loop" --set network.transport=messages --seeds 5 >"$folder/out"
 holds "explain names the loop of snapshots" says "It was already out of date"
-holds "  and advises more trailing logs" says "(consul: raft_trailing_logs = "
+holds "  and advises more trailing logs" advised "raft_trailing_logs = "
 holds "  in 80 columns" fits
 "$program" explain -v "$starved" --seeds 5 >"$folder/out"
 holds "explain names the snapshot that starves heartbeats" says "had not arrived by" "shared the bandwidth with a 4 MB snapshot"
