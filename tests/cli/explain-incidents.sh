@@ -12,6 +12,7 @@ timeline churn --set 'clients[0].propose.every=2s'
 holds "term churn is told with the campaigns of both isolated nodes" \
     says_like "^WARN there was term churn.* n1 and n4 were isolated until 89.400 s .line 10.* n4 campaigned without success [0-9]+ times"
 tells "  also those of the second" "n1 campaigned without success"
+tells "  and every fault" "22.100 s There was a link failure" "94.600 s n"
 holds "  and without the client, which it is not about" lacks -i "client 1"
 holds "  or a note on slow syncs" lacks "Note:"
 
@@ -59,7 +60,7 @@ tells "votes that slow disks delayed came too late" "The disks of n1, n2 and n3 
 holds "  and were not split" lacks "was split"
 
 timeline bystander
-tells "a total has both the failover and the stalls" "The leader n4 exited when a disk write failed." "n2 stalled 11 times" "n3 exited."
+tells "a total has both the failover and the stalls" "The leader n4 exited when a disk write failed." "n2 stalled 11 times up to 59.315 s, for 16.5 s." "n3 exited."
 holds "  and the leader exits once" lacks "n4 exited."
 
 timeline backlog

@@ -78,7 +78,7 @@ plan s '{"duration": "60s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4
     {"at": "5s", "do": "isolate", "node": ["n4", "n5"], "for": "30s"}, {"at": "50s", "do": "crash", "node": "leader"}]}'
 explain
 holds "too many terms are shown as the campaigns of the isolated nodes, each in one row" \
-    says_like "isolation of n4 and n5.* (n4|n5) campaigned without success [0-9]{2} times.* (n4|n5) campaigned without success [0-9]{2} times"
+    says_like "n4 and n5 were isolated.* (n4|n5) campaigned without success [0-9]{2} times.* (n4|n5) campaigned without success [0-9]{2} times"
 
 raft '"objectives": {"outage.total_ms": "<= 2s"},
     "timeline": [{"at": "3s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "12s", "do": "crash", "node": "leader"}]'
