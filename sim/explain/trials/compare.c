@@ -33,6 +33,13 @@ bool faults_hit_alike(const struct trials *trials, const struct trial_variant *b
     return !(differing & ~trials->bystanders);
 }
 
+bool hits_same_role(const struct trials *trials, const struct trial_variant *variant,
+                    uint32_t trial)
+{
+    uint64_t differing = variant->scores[trial].seen.on_leader ^ variant->scores->seen.on_leader;
+    return !(differing & trials->role_fault);
+}
+
 /* Returns true if most of the requests that no longer fail are still waiting when the run ends. */
 static bool postpones_failures(const struct score *a, const struct score *b)
 {
@@ -76,7 +83,7 @@ static struct paired pair_up(const struct trials *trials, const struct trial_var
     const struct goal *goal = &trials->goal;
     struct paired paired = {0};
     for (uint32_t i = 0; i < before->tried && i < after->tried; i++) {
-        if (!faults_hit_alike(trials, before, after, i) ||
+        if (!hits_same_role(trials, before, i) || !faults_hit_alike(trials, before, after, i) ||
             !are_comparable(goal, &before->scores[i], &after->scores[i], figure))
             continue;
         uint64_t was = amount_of(goal, &before->scores[i], figure);
