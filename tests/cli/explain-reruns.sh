@@ -84,6 +84,9 @@ holds "a change that helps only this seed shows the others" advised "replica.lag
 explain incidents/bystander --format json
 holds "a follower's earlier fault is no cause" reruns_have 'without[0] | .entry == "timeline[0]" and (.is_cause or .shown | not)'
 
+explain incidents/random-stall
+holds "a fault on a random node is a cause, although it misses the leader on most other seeds" blamed "disk stall on n4"
+
 explain incidents/lossy-leader --format json
 holds "faster heartbeats are not offered without their cost" reruns_have 'all(change("heartbeats twice"); warnings != [])'
 
