@@ -73,6 +73,7 @@ static void add_requests(struct timeline *timeline, uint32_t client, enum reques
                         count > 1 ? str_counted(count, "request") : "A request", client,
                         IF(!set_empty(&nodes), " to %s", names_text(explain, &nodes)), result,
                         IF(last_ns > first_ns, ", the last at %s", str_at(last_ns))),
+            .of_client = true,
             .essential = client == timeline->part.client});
 }
 
@@ -221,7 +222,7 @@ static const char *harm_text(const struct timeline *timeline, enum harm_id id, s
                           name_of(explain, node))
                     : "From here on, some committed entries were not applied on any node";
     if (id == HARM_membership_lost)
-        return str("%s was removed for good, so it gets no entries and cannot be elected",
+        return str("Nothing added %s back, so it gets no entries and cannot be elected",
                    name_of(explain, node));
     if (id == HARM_backlog && part.partition == timeline->part.partition)
         return str("For %s, most requests were slow", str_span(interval_length_ns(part.time)));

@@ -25,7 +25,7 @@ raft '"objectives": {"failover_ms@late": "<= 100ms"}, "windows": {"late": ["11s"
     "timeline": [{"at": "3s", "do": "pause", "node": "all", "for": "5s"}, {"at": "12s", "do": "crash", "node": "leader", "for": "4s"}]'
 explain
 holds "the outage that missed the objective is told, although another is longer" \
-    eval 'says "12.000 s The leader n3 crashed" "after 1.61 s without one" && lacks resumed'
+    eval 'says "12.000 s The leader n3 crashed" "after 1.61 s without a working leader" && lacks resumed'
 
 kafka "$replicated" '"clients": ['"$producer"'], "objectives": {"client.wait_ms": "<= 3s"},
     "timeline": [{"at": "10s", "do": "disk-slow", "node": "partition-leader:t/0", "fsync": "600ms", "for": "10s"}]'
@@ -78,9 +78,9 @@ plan s '{"duration": "60s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4
     {"at": "5s", "do": "isolate", "node": ["n4", "n5"], "for": "30s"}, {"at": "50s", "do": "crash", "node": "leader"}]}'
 explain
 holds "too many terms are shown as the campaigns of the isolated nodes, each in one row" \
-    says_like "isolation of n4 and n5.* (n4|n5) campaigned without success [0-9]{2} times.* (n4|n5) campaigned without success [0-9]{2} times"
+    says_like "n4 and n5 were isolated.* (n4|n5) campaigned without success [0-9]{2} times.* (n4|n5) campaigned without success [0-9]{2} times"
 
 raft '"objectives": {"outage.total_ms": "<= 2s"},
     "timeline": [{"at": "3s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "12s", "do": "crash", "node": "leader"}]'
 explain
-holds "a total has each of its outages" says_like "3.000 s The leader n. crashed.* without one.* 12.000 s The leader n. crashed.* without one"
+holds "a total has each of its outages" says_like "3.000 s The leader n. crashed.* took over.* 12.000 s The leader n. crashed.* took over"

@@ -192,7 +192,7 @@ def faults_are_named(ctx):
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
            "was wiped": "wipe", "was destroyed": "destroy", "restarted with a new address": "new-address",
-           "stopped when a disk write failed": "disk-full"}
+           "exited when a disk write failed": "disk-full"}
 
 
 def was_taken_down_by(ctx, node, how, begin, end):
@@ -209,7 +209,7 @@ def went_down(ctx, at, node, how):
     return ctx.facts.find("crashed", *at, node=node) and was_taken_down_by(ctx, node, how, *at)
 
 
-@checks_sentence("At {t} {n} exited")
+@checks_sentence("At {t} {n} exited(?! when a disk)")
 def exited(ctx, at, node):
     """Checks that the node exited by itself, in a panic or after its removal."""
     return any("panic" in one["why"] or "remov" in one["why"] for one in ctx.facts.find("crashed", *at, node=node))
@@ -429,7 +429,7 @@ def were_down(ctx, nodes):
     return nodes <= ctx.facts.voters and all(not nodes & state.up for state in ctx.states())
 
 
-@checks_sentence("^{ns} (?:was|were) paused")
+@checks_sentence("^{ns} (?:was|were) paused(?! until)")
 def were_paused(ctx, nodes):
     paused = {node for fault in ctx.facts.faults_between(*ctx.during, "pause") for node in fault.nodes}
     return nodes <= paused & ctx.facts.voters and all(nodes <= state.blocked for state in ctx.states())
@@ -454,7 +454,7 @@ def were_cut_off(ctx, nodes, other):
                for state in ctx.states() for node in nodes)
 
 
-@checks_sentence("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
+@checks_sentence("^{ns} (?:was|were) (?:down|paused(?! until)|blocked by|cut off).*line {i}")
 def cited_fault_explains_absence(ctx, nodes, line):
     """Checks that the action on this scenario line can cause the state that the sentence names, such as "paused", and
     that the trace shows its effect on each node. Nodes that cannot dial each other send nothing that could show it."""
