@@ -8,7 +8,7 @@ run_on_scenario() { "$program" "$1" "$split" -v "${@:2}" >"$folder/out" 2>"$fold
 run_on_scenario explain
 holds "explain shows the split vote" says_like 'had already voted for itself.* The vote of epoch 2 was split'
 holds "explain names the epoch" says_like 'votes in epoch 3, and won'
-holds "explain speaks of neither terms nor heartbeats" lacks -E '\<(terms?|heartbeats?)\>'
+holds "explain speaks of neither terms nor heartbeats" lacks -E '\<(terms|term [^c]|heartbeats?\>)' # "term churn" is a harm's name
 holds "explain advises nothing that KRaft lacks" lacks -E 'check_quorum|async_storage'
 
 run_on_scenario run --set 'cluster.raft.election_timeout=["4s", "4s"]'

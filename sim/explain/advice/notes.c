@@ -1,6 +1,5 @@
 /* Finds what a change costs or leaves undone, and says so in notes on its row. */
 #include "sim/explain/advice/advice.h"
-#include "sim/scenario/epochs.h"
 #include "sim/show/objectives.h"
 #include "sim/study/change/harms.h"
 #include "sim/study/needless/shorter.h"
@@ -86,7 +85,7 @@ static const char *share_text(const struct occurrence *seen)
 }
 
 /* Notes the most serious harm that the change adds, and the most serious one that remains. */
-static void note_harms(const struct advice *advice, const struct run *run, struct row *row)
+static void note_harms(const struct advice *advice, struct row *row)
 {
     const struct goal *goal = &advice->trials.goal;
     const struct trial_variant *before = advice->before, *after = &row->fix.variant;
@@ -97,8 +96,7 @@ static void note_harms(const struct advice *advice, const struct run *run, struc
             count_occurrence(&seen,
                              harms_have(old_harms(&before->scores[i], &after->scores[i]), id),
                              harms_have(after->scores[i].harms, id));
-        const char *harm =
-            str("%s%s", translate_raft_terms(run->scenario, harm_name(id)).text, share_text(&seen));
+        const char *harm = str("%s%s", harm_name(id), share_text(&seen));
         bool is_subject = id == goal->harm && goal->gauge != GAUGE_LIMIT;
         if (is_added(&seen, id)) {
             if (!adds)
@@ -233,7 +231,7 @@ static void note_side_effects(const struct advice *advice, struct row *row)
 void note_results(const struct advice *advice, const struct run *run, struct row *row)
 {
     note_hidden_failures(advice, row);
-    note_harms(advice, run, row);
+    note_harms(advice, row);
     note_figures(advice, row);
     note_limits(advice, run, row);
     note_side_effects(advice, row);
