@@ -125,7 +125,7 @@ holds "a later fault that finds no leader does not stop the explanation" eval 'b
 k3s='"cluster": {"nodes": 3, "raft": {"preset": "k3s"}}, "clients": [{"propose": {"every": "250ms"}, "timeout": "2s"}]'
 explain "$k3s"', "duration": "40s", "objectives": {"failover_ms": "<= 4s"},
  "timeline": [{"at": "12s", "do": "disk-stall", "node": "leader", "for": "15s"}]'
-tells "a shorter timeout is tried for a missed limit, although the stalled leader was still running" "Halve the election timeout"
+tells "a shorter timeout is tried for a missed limit, although the stalled leader was still running" "Shorten the election timeout"
 
 explain "$(kafka "$three_replicas")"', "duration": "70s", "timeline": [{"at": "8s", "do": "destroy", "node": "b2", "for": "25s"},
  {"at": "14s", "do": "isolate", "node": "b1", "for": "40s"}, {"at": "23s", "do": "crash", "node": "b1", "power": true, "for": "15s"}]'

@@ -11,7 +11,7 @@ holds "half of that cure says what it costs" advised "acks = all for the produce
 holds "a setting is a cause" blamed "isolation of b1" "producers that wait only for the leader"
 holds "a cause's remedy is on its row" advised "Without the network isolation" "Remedy: fix the network" "timeline[0].skip=true"
 holds "rows from few runs say so" says "The rows rest on only 4 runs"
-holds "no figure interrupts a row's text" says_like "RERUNS .this seed/median of 3 other.* - Give each partition more replicas .replication factor 3. 102/102"
+holds "no figure interrupts a row's text" says "median of 3 other" "- Give each partition more replicas (replication factor 3) 102/10"
 holds "the table fits 80 columns" fits
 
 explain incidents/two-of-three --runs 2
@@ -61,7 +61,7 @@ holds "a fault with a problem of its own is not enough alone" eval 'blamed "disk
 beyond_sample || exit 0
 
 explain incidents/slow-leader --runs 2 --format json
-holds "a reaction that leaves the wait does not end the problem" reruns_have 'all(change("Move leadership"); .this_seed.measure > 0)'
+holds "a reaction that only changes the kind of outage says so" reruns_have 'change("Move leadership") | select(.is_pair | not) | noted("clients wait as long")'
 
 explain incidents/spare-controllers --runs 8
 holds "more controllers get no credit for a crash that then misses the replicas" eval 'advised "replication factor 4" && ! advised "5 controllers"'

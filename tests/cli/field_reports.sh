@@ -28,7 +28,7 @@ check_cause_and_fix "NATS servers come back under new names" servers-renamed "A 
 check_cause_and_fix "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are stand-bys and cannot vote." \
     "Run 5 voters instead of 3"
 check_cause_and_fix "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter, when an operator removed it" \
-    "Remove the dead voter instead of a running one." "timeline[2].node=n3"
+    "Remove the dead voter instead of a running one" "timeline[2].node=n3"
 check_cause_and_fix "a second etcd member cannot be reached" second-member-unreachable "n1 and n2 were cut off from each other because of a link failure (line 11)." \
     "Reconnect n2. A quorum is 2 of the 2 voters."
 check_cause_and_fix "the larger of two sites fails" two-sites "n1, n2 and n3 were down because of a crash (line 10)." \

@@ -613,7 +613,7 @@ static const struct {
     {HARM_replica_out_of_sync,
      {"or a replica that is out of sync", USUAL TIMELINE(AT("5s", "disk-stall", "n2")),
       "Stop the faulty", NONE}},
-    {HARM_clients_unserved, {"no timeout ends a stall", STALL, "Halve", NONE}},
+    {HARM_apply_stalled, {"no timeout ends a stall", STALL, "Halve", NONE}},
 };
 
 TEST_ROWS(an_option_is_proposed_only_where_it_differs_and_matters, options)

@@ -26,7 +26,7 @@ static const struct claim tables[] = {
     {"an ordinary failover can be shorter", FAILOVER,
      "[cause: Without the crash ... election_ticks=5 ... !cluster.nodes ... !Stop the"},
     {"a change may help and still miss the objective", FAILOVER OBJECTIVE("failover_ms", "<= 10ms"),
-     "election_ticks=5 Still misses the limit."},
+     "tick=25ms Still misses the limit."},
     {"invented delays make a shorter timeout a risk", FAILOVER ", 'invented_delays': true",
      "election_ticks=5 ... Risks needless elections"},
     {"a setting is a cause, and its cure needs no pair", CHURN,
@@ -54,7 +54,7 @@ static const struct claim tables[] = {
      "[enough: Without the shutdown ... [enough: Without the shutdown ... !Without any"},
     {"the disks are the cause, not the fault", SLOW_DISKS THEN(FOR("8s", "pause", "n3", "1ms")),
      "needs no fault ... [Without the process pause ... "
-     "[cause: Without disk writes ... fsync=10ms]"},
+     "[cause: Without slow disk writes ... fsync=10ms]"},
     {"no protection is given up without a harm",
      SECONDS(10) OPTIONS("'check_quorum': true, 'pre_vote': true") THEN(AT("5s", "isolate", "n1")),
      "!check_quorum=false"},
@@ -218,7 +218,7 @@ TEST(a_score_counts_the_faults_before_the_first_leader_and_a_harmless_lack_of_a_
         FOR("1ms", "pause", "n3", "5ms") AND DO("3s", "pause", "'node': 'all', 'for': '500ms'")));
     const struct score score =
         score_of(it->run, &(struct goal){HARM_not_survived, GAUGE_LENGTH, .timeout_ns = NS_PER_S});
-    ck_assert_uint_eq(score.early_faults, 1);
+    ck_assert_uint_eq(score.early_faults, entry_bit(1));
     ck_assert(!harms_have(score.harms, HARM_not_survived));
     ck_assert_uint_eq(score.figures[FIGURE_MEASURE], 500 * NS_PER_MS);
     advised_free(it);

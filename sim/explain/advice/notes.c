@@ -189,6 +189,11 @@ static void note_hidden_failures(const struct advice *advice, struct row *row)
         add_note(row, NOTE_HIDES,
                  str("Only hides the outages: the leader still stalls for %s.",
                      str_span(after->hidden_ns)));
+    /* A stuck leader may only become a missing one, which is measured under another name. */
+    if (goal->gauge == GAUGE_LENGTH && goal->harm == HARM_not_survived && !has_problem(after) &&
+        harms_have(after->harms, HARM_not_survived) && before->figures[FIGURE_WAIT] &&
+        !falls_by_a_tenth(before->figures[FIGURE_WAIT], after->figures[FIGURE_WAIT]))
+        add_note(row, NOTE_HIDES, "Only changes the kind of outage: clients wait as long.");
     bool measures_wait = goal->gauge == GAUGE_WAIT || goal->limit.is_clients_wait;
     if (after->client_timeouts_ns > before->client_timeouts_ns)
         add_note(row, NOTE_HIDES, "Only hides the failures: clients wait instead.");

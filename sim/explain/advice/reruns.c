@@ -81,8 +81,8 @@ static const char *seeds_text(const struct advice *advice)
 {
     uint32_t seeds = advice->before->tried - 1, with = count_other_problems(advice->before);
     return SENTENCES(
-        IF(with < seeds, "%s of %s %s the problem.", with ? str_count(with) : "None",
-           str_counted(seeds, "other seed"), with > 1 ? "have" : "has"),
+        IF(with < seeds, "%s of %s %s the problem.", str_count(with),
+           str_counted(seeds, "other seed"), with == 1 ? "has" : "have"),
         IF(advice->trials.is_rare, "The rows rest on only %s.", str_counted(with + 1, "run")),
         IF(advice->staging.sets.count, "The reruns end after %s.",
            str_duration(advice->scenario.duration_ns)));
