@@ -108,4 +108,4 @@ expect "the stopped group is explained" 0 "$program" explain "$file" --set "$one
 tells "the explanation names the coordinator" "for its coordinator" "the leader of __consumer_offsets/"
 holds "the advice is to replicate the offsets" advised "offsets.topic.replication.factor = 3"
 expect "a dead offsets partition without a group is explained" 0 "$program" explain "$file" --set "$one" --set 'clients[2]=null'
-holds "the advice measures that outage" eval 'says "unavailable for the last 95.6 s" && advised "As written" "no end"'
+holds "  and more replicas are advised for it" eval 'says "unavailable for the last 95.6 s" && advised "offsets.topic.replication.factor = 3"'
