@@ -52,7 +52,7 @@ cat >"$folder/slow.json" <<'PLAN'
 PLAN
 "$program" explain -v "$folder/slow.json" --runs 1 >"$folder/out"
 holds "a follower that is slow but in sync is named" says_like 'writes waited for b3, the slowest replica'
-holds "with the fault behind it" blamed "the disk slowdown on b3 (line 5)"
+tells "with the fault behind it" "b3's disk was slow until 40.000 s (line 5)."
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
 "$program" explain -v "$folder/leader.json" --runs 1 >"$folder/out"
 holds "so is a leader with a slow disk" says_like 'writes waited for b1, the slowest replica'
