@@ -34,6 +34,10 @@ static const struct {
     {"a rare problem that only moves to other seeds", "9111911191111", "1191119111911", false},
     {"a rare problem that goes away", "9111911191111", "1111111111111", true},
     {"few runs need a gain on the first seed", "999", "900", false},
+    {"a small gain that ends a third of the problems", "55555555555555555555",
+     "44444445555555555555", false},
+    {"few runs that contradict the first", "9999111", "0001555", false},
+    {"too few gains for a common problem", "9999999999999", "0000099999999", false},
     {"one run is all there is", "9", "1", true},
     {"an outage that never ends is the longest", "8888888888888", "eeeeeeeeeeeee", false},
     {"ending it is a gain", "eeeeeeeeeeeee", "9999999999999", true},
@@ -115,6 +119,30 @@ TEST_EACH(a_change_gains_nothing_by_dodging_a_fault_or_postponing_a_failure, 0, 
     ck_assert(helps_first_seed(&trials, &before, &after) == gains[_i].cuts);
     ck_assert(faults_hit_alike(&trials, &before, &after, 1) ==
               (median_run(&trials, &before, &after, FIGURE_MEASURE) != NULL));
+    str_scope_end(scope);
+}
+END_TEST
+
+TEST(a_gain_on_the_first_seed_alone_must_halve_its_measure)
+{
+    const struct str_scope scope = str_scope_begin();
+    const struct trials trials = {
+        .goal = {HARM_long_outage, GAUGE_LEADERLESS, .size = 8 * NS_PER_S}};
+    const struct trial_variant before = runs_of("888"), half = runs_of("488"),
+                               less = runs_of("588");
+    ck_assert(helps_first_seed(&trials, &before, &half));
+    ck_assert(!helps_first_seed(&trials, &before, &less));
+    str_scope_end(scope);
+}
+END_TEST
+
+TEST(fewer_failures_are_no_gain_while_clients_wait_for_ever)
+{
+    const struct str_scope scope = str_scope_begin();
+    const struct trials trials = {.goal = {HARM_long_outage, GAUGE_LEADERLESS}};
+    const struct trial_variant before = runs_like((struct score){.figures[FIGURE_FAILED] = 9}, 1);
+    const struct trial_variant after = runs_like((struct score){.unended = 1U << FIGURE_WAIT}, 1);
+    ck_assert(!clearly_cuts(&trials, &before, &after, FIGURE_FAILED));
     str_scope_end(scope);
 }
 END_TEST
