@@ -270,8 +270,8 @@ static const struct proposal members[] = {
      "cause: a cluster of 4 voters, which survives no more"},
     {"2 voters become 3", NODES(2) THEN(CRASH("'n1'")), "voters instead", "cluster.nodes=3",
      "cause: a cluster of 2 voters, which cannot survive"},
-    {"a crash of all would hit new voters too", NODES(3) THEN(CRASH("'n1', 'n2', 'n3'")),
-     "voters instead", NONE},
+    {"a crash of all hits new voters too", NODES(3) THEN(CRASH("'n1', 'n2', 'n3'")),
+     "voters instead", "cluster.nodes=5 timeline[1].node=all"},
     {"so might a link fault that names all voters",
      NODES(3) THEN(CRASH("'n1', 'n2'") AND DO("6s", "delay", NAMES_ALL)), "voters instead", NONE},
     {"that does not matter if it is over before the outage",
@@ -613,7 +613,7 @@ static const struct {
     {HARM_replica_out_of_sync,
      {"or a replica that is out of sync", USUAL TIMELINE(AT("5s", "disk-stall", "n2")),
       "Stop the faulty", NONE}},
-    {HARM_clients_unserved, {"no timeout ends a stall", STALL, "Halve", NONE}},
+    {HARM_apply_stalled, {"no timeout ends a stall", STALL, "Halve", NONE}},
 };
 
 TEST_ROWS(an_option_is_proposed_only_where_it_differs_and_matters, options)
