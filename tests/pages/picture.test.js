@@ -177,7 +177,7 @@ etcd2  | 2026-03-04 02:13:26.716 I | raft: 2b became leader at term 8
     assert.equal(status, 6); // The verdict is undecided, because the leader's own log ends earlier.
   }
   const page = await open(pathToFileURL(path).href), words = (await drawnTexts(page)).map(item => item.words);
-  assert.ok(words.some(item => /^02:13:2\d$|^:2\d\.\d+$/.test(item)), words);
+  assert.ok(words.some(item => /^02:13:2\d(\.\d+)?$/.test(item)), words);
   await clickLabel(page, 'yes');
   assert.match(await text(page, '#why'), /02:13:26\.714 .*cast MsgVote for 2b .*standard input:5/);
   assert.equal(await page.locator('img').count(), 0);
