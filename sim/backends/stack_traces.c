@@ -112,7 +112,7 @@ static bool is_head(const char *line)
     return false;
 }
 
-/* Recognises a line that shows a trace without such a head, as that of Node.js. */
+/* Recognises a line that shows a trace without such a head, as Node.js prints it. */
 static bool is_frame(const char *line)
 {
     return starts_with(line, "    at ") || starts_with(line, "\tat ") ||

@@ -67,7 +67,7 @@ static void select_last_lines(const struct cluster_state *cluster, const struct 
     }
 }
 
-/* Gives each node its share first, so that one node's lines do not push out those of another. */
+/* Gives each node its share first, so that one node's lines do not push out another's. */
 static void select_lines_of(const struct cluster_state *cluster, const struct raft_set *nodes,
                             struct selection *selection)
 {

@@ -20,7 +20,7 @@ struct incident_objective {
         INCIDENT_SEPARATED
     } result;
     struct advised_settings advised;
-    /* The runs are those of `raftsim test`: seeds 1 to `seeds`, and the scenario's own. */
+    /* The seeds are the same as in `raftsim test`: 1 to `seeds`, and the scenario's own. */
     uint32_t seeds, runs;
     /* The rest is set only for INCIDENT_SEPARATED. */
     const char *metric, *limit; /* such as "elections.unnecessary" and "<= 0" */

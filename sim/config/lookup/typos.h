@@ -1,4 +1,4 @@
-/* Recognises names that are nearly those of simulated settings, or of keys for a size. */
+/* Recognises misspelled names of simulated settings and of keys for a size. */
 #ifndef SIM_CONFIG_LOOKUP_TYPOS_H
 #define SIM_CONFIG_LOOKUP_TYPOS_H
 
