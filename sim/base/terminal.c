@@ -46,6 +46,11 @@ struct progress progress_begin(const char *what)
         .what = what, .since_s = wall_s(), .rewrites = terminal_can_rewrite_line()};
 }
 
+bool progress_has_just_begun(const struct progress *progress)
+{
+    return wall_s() <= progress->since_s + 1;
+}
+
 static bool is_progress_update_due(const struct progress *progress)
 {
     enum { LOG_EVERY_S = 15 };

@@ -27,6 +27,8 @@ void progress_line(struct progress *progress, const char *format, ...)
 /* Prints how many of `all` units are done and the estimated time left, unless a progress line was
  * printed too recently. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t all);
+/* Returns true in the first second, in which a run shows no progress. */
+bool progress_has_just_begun(const struct progress *progress);
 /* Erases the progress line from a terminal. */
 void progress_end(struct progress *progress);
 

@@ -7,8 +7,8 @@
 #include "sim/base/object.h"
 #include "sim/show/comment.h"
 #include "sim/show/fault_words.h"
+#include "sim/show/settings_words.h"
 #include "sim/show/setup.h"
-#include "sim/show/terminal/page.h"
 
 enum { VERDICT_LINES_MAX = 3, CHANGES_MAX = 5, WORDS_COLUMN = 11, LIST_INDENT = 4 };
 

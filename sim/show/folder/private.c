@@ -41,7 +41,7 @@ bool hide_folders_in_page(const char *page, const struct paths *paths, struct er
     for (size_t i = 0; i < paths->count; i++)
         sorted[i] = str_html(paths->items[i]);
     /* One path may be the start of another. */
-    qsort(sorted, paths->count, sizeof *sorted, compare_longest_first);
+    stable_sort((void *)sorted, paths->count, sizeof *sorted, compare_longest_first);
     for (size_t i = 0; i < paths->count; i++)
         if (folder_length(sorted[i]))
             cut_start_of_each(html, sorted[i], folder_length(sorted[i]));

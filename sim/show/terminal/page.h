@@ -8,6 +8,7 @@
 #include "sim/show/objectives.h"
 #include "sim/show/output.h"
 #include "sim/show/results.h"
+#include "sim/show/settings_words.h"
 
 enum { PAGE_EPISODES_MAX = 8, PAGE_NAME_WIDTH_MAX = 9 };
 
@@ -52,19 +53,6 @@ bool deed_is_lasting(const struct deed *deed);
 /* Deeds of one kind, instant and end are one fault: a campaign of two nodes, a crash of three.
  * Returns how many there are from position `first` on; `joined` is about all their nodes. */
 size_t deeds_join(const struct cluster_state *cluster, size_t first, struct deed *joined);
-
-/* Returns the first line of a page: "leader-crash: 5 nodes, preset etcd-3.5". */
-const char *scenario_title(const struct scenario *scenario);
-/* Returns what a head says was run: the title and the seeds. A web page has room for all settings.
- */
-const char *scenario_subject(const struct scenario *scenario, const char *seeds,
-                             enum doc_format format);
-/* "5 nodes, preset etcd-3.5 (tick 100 ms, ..), one-way 1-5 ms, .." */
-const char *settings_words(const struct scenario *scenario);
-/* The part that even a brief page must show: which settings were read, and which were ignored. */
-const char *settings_caveat(const struct scenario *scenario);
-/* Returns a sentence for each library that declares its timeouts. */
-const char *settings_declared_timeouts(const struct scenario *scenario);
 
 /* Returns the head of one run, without a command. */
 struct head run_head(const struct report *report);
@@ -123,8 +111,5 @@ void page_print_live_run_details(const struct page *page);
 void page_warn_of_scheduling_delays(const struct page *page);
 void page_print_process_problems(const struct page *page);
 void page_print_live_footer(const struct page *page);
-
-/* The settings of the preset that the node's library does not support: "pre-vote", or "". */
-const char *ignored_settings(const struct scenario *scenario, uint32_t id);
 
 #endif

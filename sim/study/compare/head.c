@@ -87,10 +87,7 @@ static void explain_identical_runs(const struct compare_report *report, struct h
         findings_add_caveat(&head->findings, why); /* what decided stays first */
         return;
     }
-    const char *reason = head->judgement.reason, *lead_in = "B is not significantly worse, but ";
-    if (starts_with(reason, lead_in))
-        reason = str_capital(reason + strlen(lead_in));
-    head->judgement.reason = str("%s %s", why, reason);
+    head->judgement.reason = str("%s %s", why, head->judgement.reason);
 }
 
 void compare_print_head(const struct compare_report *report, struct doc *doc)

@@ -60,7 +60,7 @@ static void record_run(struct watch *watch, struct states *states, const struct 
     uint64_t steps = 0;
     for (bool goes_on = true; goes_on; states_update(states, run->cluster)) {
         goes_on = watch_step(watch);
-        if (end_ns && ++steps % STEPS_PER_LOOK == 0 && wall_s() > progress.since_s + 1)
+        if (end_ns && ++steps % STEPS_PER_LOOK == 0 && !progress_has_just_begun(&progress))
             progress_show(&progress, run->cluster->now_ns / NS_PER_S, end_ns / NS_PER_S);
     }
     progress_end(&progress);
