@@ -37,6 +37,10 @@ expect "a design in one of three sites gets a page" 0 designs "${world[@]}" --no
     --out "$folder/one"
 holds "  whose round trip names that site" page_has one/index.html "<p>Round trip within us: 0.5 ms.</p>"
 
+expect "designs that differ in several ways get a page" 0 designs --preset kraft --brokers 3 --replicas 3 --min-isr 2 \
+    --brokers 4 --replicas 2 --min-isr 1 --only crash --runs 1 --out "$folder/several"
+holds "  whose findings name all that differs" page_has several/index.html "<p>4 brokers (RF 2, min ISR 1) "
+
 refused "a title without a page is refused" "--title needs --out" compare --preset etcd --nodes 3 --nodes 5 --title T
 
 # ---- the words of a report ----
