@@ -41,6 +41,13 @@ expect "designs that differ in several ways get a page" 0 designs --preset kraft
     --brokers 4 --replicas 2 --min-isr 1 --only crash --runs 1 --out "$folder/several"
 holds "  whose findings name all that differs" page_has several/index.html "<p>4 brokers (RF 2, min ISR 1) "
 
+expect "designs with untested faults get a page" 0 designs --preset rabbitmq --zones us,eu,ap --nodes 2+2+1 --nodes 2+1 \
+    --only crash,pause,maintenance,site:us --runs 1 --out "$folder/gaps"
+holds "  which says first how many faults have results" page_has gaps/index.html "<p>There are results for 3 of 4 faults"
+holds "  and that the loss of a site is untested" page_has gaps/index.html "unknown whether 2+2+1 survives the loss of a site."
+holds "  each reason has its own mark, and lists its faults" \
+    grep -q '<p>? \[2\] Not tested: .* This applies to .*site us is lost' "$folder/gaps/index.html"
+
 refused "a title without a page is refused" "--title needs --out" compare --preset etcd --nodes 3 --nodes 5 --title T
 
 # ---- the words of a report ----

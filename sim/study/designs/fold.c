@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/observe/measure/metric.h"
+#include "sim/study/designs/gaps.h"
 #include "sim/study/designs/parts.h"
 
 enum group { GROUP_OWN_ROW, GROUP_LEADER, GROUP_CUTS, GROUP_OTHERS, GROUP_HIDDEN };
@@ -165,7 +166,7 @@ static void note_hidden_rows(struct design_comparison *all)
                 strs_add_once(&reasons, row->cells[i].note);
     }
     strs_add(&all->notes, IF(down.count, "Every design is down under %s.", strs_and(down)));
-    strs_add(&all->notes, IF(unknown.count && all->complete, "No design has a result for %s. %s",
+    strs_add(&all->notes, IF(unknown.count && all->complete, NO_RESULT_NOTE "%s. %s",
                              strs_or(unknown), strs_join(reasons, " ")));
 }
 

@@ -40,7 +40,7 @@ assert lines["title"] == names, (lines["title"], names)
 links = set()
 for (row, _), *cells in rows:
     if row in lines:
-        assert [words.strip("-") for words, _ in cells] == lines[row], (row, cells, lines[row])
+        assert [re.sub(r" \[\d+\]$", "", words).strip("-") for words, _ in cells] == lines[row], (row, cells, lines[row])
     for name, (words, link) in zip(names, cells):
         assert bool(link) == bool(re.search(r" s\*?$|DOWN|LOSES DATA", words)), (row, words, link)
         if not link:
