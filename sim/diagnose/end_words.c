@@ -375,6 +375,20 @@ void print_end_state(struct doc *doc, const struct incident *incident, bool verb
     print_recovery_steps(doc, incident);
 }
 
+char *end_state_html(const struct incident *incident)
+{
+    struct doc evidence = {.format = DOC_HTML}, html = {.format = DOC_HTML};
+    if (!is_cluster_healthy(incident))
+        print_end_evidence(&evidence, incident, false);
+    doc_print(&html, "<section id=\"steps\">");
+    if (evidence.text.count)
+        doc_print(&html, "<h2>Evidence</h2>\n%s", text_of(&evidence.text));
+    doc_close(&evidence);
+    print_recovery_list(&html, incident);
+    doc_print(&html, "</section>\n");
+    return doc_take(&html);
+}
+
 /* ---- JSON ---- */
 
 static cJSON *member_state_to_json(const struct incident *incident,

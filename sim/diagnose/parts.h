@@ -107,8 +107,8 @@ struct strs members_in_state(const struct incident *incident, enum activity acti
 /* Describes the cluster at the end of the logs: whether it has a leader, any unresolved problem,
  * and stalls that caused no outage. */
 const char *describe_cluster_at_end(const struct incident *incident);
-/* These two return the recovery steps for the problem at the end of the logs. */
-const char *describe_recovery(const struct incident *incident);
+/* These two give the recovery steps for the problem at the end of the logs. */
+void print_recovery_list(struct doc *html, const struct incident *incident);
 cJSON *recovery_to_json(const struct incident *incident);
 const char *null_if_empty(const char *words);
 cJSON *log_line_to_json(const struct logs *logs, const struct fact *fact);
@@ -139,6 +139,9 @@ const char *describe_analysed_logs(const struct incident *incident, bool verbose
 
 void print_labelled(struct doc *doc, const char *label, const char *words);
 void print_end_state(struct doc *doc, const struct incident *incident, bool verbose);
+/* Returns the evidence for the problem at the end of the logs, and the recovery steps, as HTML. The
+ * caller frees it. */
+char *end_state_html(const struct incident *incident);
 /* Prints a table of the latest outages. `count` is the total number of lost leaders. */
 void print_outage_table(struct doc *doc, const struct incident *incident, size_t count);
 void print_recovery_steps(struct doc *doc, const struct incident *incident);

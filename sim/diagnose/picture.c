@@ -647,7 +647,7 @@ static uint64_t time_axis_origin_ns(const struct incident *incident)
     return first_ns / NS_PER_S * NS_PER_S;
 }
 
-/* Adds the page's top-level fields, such as the verdict, recovery steps, replay command, time axis
+/* Adds the page's top-level fields, such as the verdict, replay command, time axis
  * and number of records. */
 static void json_add_summary(const struct drawing *drawing, const char *command, cJSON *tree)
 {
@@ -655,8 +655,7 @@ static void json_add_summary(const struct drawing *drawing, const char *command,
     uint64_t last_us = drawing->count ? drawing->records[drawing->count - 1].at_us : 0;
     last_us = max_u64(last_us, time_since_origin_us(drawing, incident->end.at_ns));
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"), KEY("settings", ""), KEY("judged", ""),
-             KEY("verdict", summary_with_caveats(incident)),
-             KEY("findings", describe_recovery(incident)),
+             KEY("verdict", summary_with_caveats(incident)), KEY("findings", ""),
              KEY("passed", (bool)!diagnosis_is_inconclusive(incident)), KEY("replay", command),
              KEY("origin", json_number(drawing->origin_ns / NS_PER_MS)),
              KEY("end", json_number(last_us + incident->election_ns / NS_PER_US)),
@@ -716,14 +715,16 @@ bool write_diagnosis_html(const struct incident *incident, const char *command, 
         describe_analysed_logs(incident, true),
         IF(has_coarse_timestamps(logs), "Some timestamps have only whole seconds, so those events "
                                         "are shown in order but at approximate times."));
-    char *sections = warnings_html(incident);
+    char *steps = end_state_html(incident), *sections = warnings_html(incident);
     const struct picture_page page = {.name = "What the logs show",
                                       .description = description,
+                                      .steps = steps,
                                       .sections = sections,
                                       .facts = tree,
                                       .records = drawing.records,
                                       .count = drawing.count};
     bool ok = picture_write_page(&page, path, error);
+    free(steps);
     free(sections);
     cJSON_Delete(tree);
     map_close(&drawing.sent);

@@ -1,6 +1,10 @@
 /* Works out the recovery steps for a cluster that is in trouble where its logs end, and prints them
  * as text and JSON. This file sums up the trouble, such as a lost majority; remedy/recovery_steps.h
  * chooses the steps. */
+#include <string.h>
+
+#include "sim/base/html.h"
+#include "sim/base/paths.h"
 #include "sim/diagnose/parts.h"
 #include "sim/explain/remedy/recovery_steps.h"
 #include "sim/scenario/system_tools.h"
@@ -178,13 +182,48 @@ void print_recovery_steps(struct doc *doc, const struct incident *incident)
     }
 }
 
-const char *describe_recovery(const struct incident *incident)
+/* A word with a dash gets a span, so that no line ends within a flag. */
+static void print_words_html(struct doc *html, const char *words)
 {
-    struct strs sentences = {0};
-    struct recovery_steps recovery_steps = build_recovery_steps(incident);
-    for (uint32_t i = 0; i < recovery_steps.count; i++)
-        strs_add(&sentences, recovery_steps.steps[i].text);
-    return strs_join(sentences, " ");
+    while (*words) {
+        int length = (int)strcspn(words, " ");
+        bool is_last = !words[length];
+        const char *word = str_html(str("%.*s", length, words));
+        doc_print(html, strchr(word, '-') ? "<span>%s</span>%s" : "%s%s", word, IF(!is_last, " "));
+        words += length + !is_last;
+    }
+}
+
+/* Prints text whose commands are in backquotes. */
+static void print_instruction_html(struct doc *html, const char *text)
+{
+    for (bool is_command = false; *text; is_command = !is_command) {
+        int length = (int)strcspn(text, "`");
+        doc_print(html, "%s", IF(is_command, "<code>"));
+        print_words_html(html, str("%.*s", length, text));
+        doc_print(html, "%s", IF(is_command, "</code>"));
+        text += length + (text[length] != '\0');
+    }
+}
+
+void print_recovery_list(struct doc *html, const struct incident *incident)
+{
+    const struct recovery_steps recovery = build_recovery_steps(incident);
+    if (!recovery.count)
+        return;
+    DOC_SECTION(html, "What to do",
+                .note = IF(recovery.count > 1, ", in this order, until the cluster works"));
+    doc_print(html, "<ol>\n");
+    for (const struct step *step = recovery.steps; step < recovery.steps + recovery.count; step++) {
+        bool ends_with_warning = step->loses && ends_with(step->text, step->loses);
+        size_t length = strlen(step->text) - (ends_with_warning ? strlen(step->loses) : 0);
+        doc_print(html, "<li>");
+        if (step->loses)
+            doc_print(html, "<strong>Warning: %s</strong>", str_html(step->loses));
+        print_instruction_html(html, str("%.*s", (int)length, step->text));
+        doc_print(html, "</li>\n");
+    }
+    doc_print(html, "</ol>\n");
 }
 
 cJSON *recovery_to_json(const struct incident *incident)

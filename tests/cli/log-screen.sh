@@ -16,6 +16,11 @@ holds "the web page has the known warnings" \
 "$program" diagnose -v "$folder/days.log" >"$folder/out"
 tells "the first date follows the headers of the elections and the terms" "leader 2025-06-11" "result 2025-06-11"
 
+"$program" diagnose --runs 1 "$folder/miswired/kafka-cluster" --out "$folder/steps.html" >"$folder/out"
+holds "the web page quotes the evidence" grep -qzP '<h2>Evidence</h2>\n<p>.*INCONSISTENT_CLUSTER_ID' "$folder/steps.html"
+holds "  and lists the steps, with a warning before the commands that lose data" \
+    grep -qE '^<li><strong>Warning: This loses.*<code><span>kafka-storage.sh' "$folder/steps.html"
+
 "$program" diagnose --runs 1 "$folder/miswired/kafka-certificate" >"$folder/out"
 tells "the first unrecognised error is quoted beside a known cause" "PKIX path building failed"
 "$program" diagnose --runs 20 "$folder/history/etcd-3.4-json-21" >"$folder/out"

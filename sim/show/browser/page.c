@@ -178,15 +178,12 @@ bool picture_write_page(const struct picture_page *page, const char *path, struc
 {
     struct text data = {0};
     add_encoded_run_data(page, &data);
-    const struct placeholder values[] = {{"{{name}}", str_html(page->name)},
-                                         {"{{description}}", str_html(page->description)},
-                                         {"{{style}}", picture_style},
-                                         {"{{script}}", picture_script},
-                                         {"{{style-hash}}", picture_style_hash},
-                                         {"{{script-hash}}", picture_script_hash},
-                                         {"{{data}}", text_of(&data)},
-                                         {"{{sections}}", page->sections},
-                                         {0}};
+    const struct placeholder values[] = {
+        {"{{name}}", str_html(page->name)},     {"{{description}}", str_html(page->description)},
+        {"{{style}}", picture_style},           {"{{script}}", picture_script},
+        {"{{style-hash}}", picture_style_hash}, {"{{script-hash}}", picture_script_hash},
+        {"{{data}}", text_of(&data)},           {"{{steps}}", page->steps},
+        {"{{sections}}", page->sections},       {0}};
     bool ok = html_write_page(path, picture_template, values, error);
     text_close(&data);
     return ok;

@@ -46,6 +46,7 @@ struct picture_page {
     size_t count;
     const struct picture_state *states;
     size_t state_count;
+    const char *steps;    /* escaped HTML that follows the verdict, or NULL */
     const char *sections; /* escaped HTML for the end of the page, or NULL */
 };
 /* Adds the names of node states, trace event kinds and message kinds. The page's script needs
