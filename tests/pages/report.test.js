@@ -278,6 +278,15 @@ test('the overview can be filtered and sorted, and a failure opens its picture',
   await page.close();
 });
 
+test('a long list of faults wraps, so that the link to its run stays in view', async () => {
+  const out = join(folder, 'long-faults');
+  spawnSync(RAFTSIM, ['test', 'scenarios/kraft-voters-change-early.json', 'scenarios/leader-crash.json', '--runs', '1',
+    '--out', out], {cwd: top});
+  const page = await open(join(out, 'index.html'));
+  assert.ok(await page.locator('.tested .scroll').evaluate(box => box.scrollWidth <= box.clientWidth));
+  await page.close();
+});
+
 test('the measurement finds labels that overlap, and a table that is too wide', async () => {
   const page = await open(report('half-link'), 390);
   await page.evaluate(() => {
