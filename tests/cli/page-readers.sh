@@ -42,6 +42,11 @@ tells "a comparison says first that B changes nothing" "SAME B changes nothing: 
 holds "  and has no tables of changes" lacks "What changed"
 holds "  a bar of several outages says so" grep -q "the longest of [0-9]* in a row" "$folder"/same/*.gp
 
+page study compare scenarios/new-address.json --matrix network.loss=1%,2% --runs 2
+tells "a study says what A is" "A, the original scenario (network.loss: not set)"
+holds "  and a row with a long outage gives its length and limit" \
+    says_like "on seed 1, there was no working leader for [0-9.]* s \(this row's limit is [0-9.]* s\)"
+
 plan handover '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
  "timeline": [{"at": "4s", "do": "transfer", "to": "follower"}]}'
 page handover compare "$folder/handover.json" --set network.rtt=80ms --runs 8
