@@ -47,6 +47,9 @@ tells "a study says what A is" "A, the original scenario (network.loss: not set)
 holds "  and a row with a long outage gives its length and limit" \
     says_like "on seed 1, there was no working leader for [0-9.]* s \(this row's limit is [0-9.]* s\)"
 
+page stalls test --preset vault --nodes 3 --only slow-disk --runs 1
+holds "a sum of short outages is called a total" says_like "is the total of [0-9]* outages, of which the longest lasted"
+
 plan handover '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
  "timeline": [{"at": "4s", "do": "transfer", "to": "follower"}]}'
 page handover compare "$folder/handover.json" --set network.rtt=80ms --runs 8
