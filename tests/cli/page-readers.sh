@@ -50,6 +50,9 @@ holds "  and a row with a long outage gives its length and limit" \
 page stalls test --preset vault --nodes 3 --only slow-disk --runs 1
 holds "a sum of short outages is called a total" says_like "is the total of [0-9]* outages, of which the longest lasted"
 
+page idle compare scenarios/new-address.json --set cluster.raft.check_quorum=true --runs 2
+tells "a change that no run exercised leads with the result" "UNDECIDED A and B give identical runs, with a median failover of"
+
 plan handover '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
  "timeline": [{"at": "4s", "do": "transfer", "to": "follower"}]}'
 page handover compare "$folder/handover.json" --set network.rtt=80ms --runs 8

@@ -93,6 +93,24 @@ static void explain_identical_runs(const struct compare_report *report, struct h
     head->judgement.reason = str("%s %s", why, reason);
 }
 
+/* Identical runs are undecided if they did not exercise the change. The result precedes that. */
+static void lead_with_identical_runs(const struct compare_report *report, struct head *head)
+{
+    const struct runs *runs = report->runs;
+    if (head->judgement.word != JUDGED_UNDECIDED || !runs->done || runs->metrics_only ||
+        !runs->sides[0].plan || !runs_are_identical(runs, 0, 1))
+        return;
+    const struct results *results = &runs->sides[0].sweep.results;
+    const char *result = str("A and B give identical runs%s. ",
+                             IF(results_main_failover(results), ", with a median failover of %s",
+                                results_main_value(results, RESULT_FAILOVER)));
+    const char *reason = head->judgement.reason;
+    head->judgement.reason =
+        str("%s%s", result, starts_with(reason, "no ") ? str_capital(reason) : reason);
+    if (head->judgement.deciding_length)
+        head->judgement.deciding_length += strlen(result);
+}
+
 void compare_print_head(const struct compare_report *report, struct doc *doc)
 {
     const struct variant *a = &report->variants[0], *b = &report->variants[1];
@@ -114,6 +132,8 @@ void compare_print_head(const struct compare_report *report, struct doc *doc)
         explain_identical_runs(report, &head);
     else if (!head.changes.count)
         findings_add_caveat(&head.findings, NO_CHANGE ".");
+    if (doc->format == DOC_HTML && is_finished && !compare_runs_are_identical(report))
+        lead_with_identical_runs(report, &head);
     if (is_finished && stated == VERDICT_PASS)
         head.command = compare_next_command(report, 1);
     else /* each kind of failed run gets its command below */
