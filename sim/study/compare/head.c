@@ -98,12 +98,10 @@ static void lead_with_identical_runs(const struct compare_report *report, struct
         !runs->sides[0].plan || !runs_are_identical(runs, 0, 1))
         return;
     const struct results *results = &runs->sides[0].sweep.results;
-    const char *result = str("A and B give identical runs%s. ",
+    const char *result = str("A and B give identical runs%s; ",
                              IF(results_main_failover(results), ", with a median failover of %s",
                                 results_main_value(results, RESULT_FAILOVER)));
-    const char *reason = head->judgement.reason;
-    head->judgement.reason =
-        str("%s%s", result, starts_with(reason, "no ") ? str_capital(reason) : reason);
+    head->judgement.reason = str("%s%s", result, head->judgement.reason);
     if (head->judgement.deciding_length)
         head->judgement.deciding_length += strlen(result);
 }
