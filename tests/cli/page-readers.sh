@@ -38,7 +38,7 @@ tells "--with compares the clients' wait if the fault costs no leader" "Compared
 holds "  whose clients do not stop early" lacks "sending stops"
 
 page same compare scenarios/reported/each-leader-blocks.json --set cluster.raft.pre_vote=true --runs 2
-tells "a comparison says first that B changes nothing" "SAME B changes nothing: A already has cluster.raft.pre_vote=true."
+tells "a comparison says that B changes nothing" "B changes nothing: A already has cluster.raft.pre_vote=true."
 holds "  and has no tables of changes" lacks "What changed"
 holds "  a bar of several outages says so" grep -q "the longest of [0-9]* in a row" "$folder"/same/*.gp
 
@@ -51,7 +51,7 @@ page stalls test --preset vault --nodes 3 --only slow-disk --runs 1
 holds "a sum of short outages is called a total" says_like "is the total of [0-9]* outages, of which the longest lasted"
 
 page idle compare scenarios/new-address.json --set cluster.raft.check_quorum=true --runs 2
-tells "a change that no run exercised leads with the result" "UNDECIDED A and B give identical runs, with a median failover of"
+tells "a change that no run exercised still gets its result" "A and B give identical runs, with a median failover of"
 
 plan handover '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
  "timeline": [{"at": "4s", "do": "transfer", "to": "follower"}]}'

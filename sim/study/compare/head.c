@@ -72,38 +72,30 @@ const char *compare_decision_hint(const struct compare_report *report, uint32_t 
 
 #define NO_CHANGE "No setting that raftsim simulates has changed"
 
-/* A page has no tables of changes for identical runs, so its verdict says why they are. */
-static void explain_identical_runs(const struct compare_report *report, struct head *head)
+/* A page has no tables of changes for identical runs, so it says why they are. */
+static const char *explain_identical_runs(const struct compare_report *report, bool has_changes)
 {
     const struct variant *b = &report->variants[1];
     struct strs repeated = {0};
+    if (has_changes)
+        return "The change has no effect in this scenario.";
     for (uint32_t i = report->both; i < b->settings.count; i++)
         strs_add(&repeated, IF(starts_with(b->items[i], "cluster.raft."), "%s", b->items[i]));
-    const char *why = head->changes.count ? "The change has no effect in this scenario."
-                      : repeated.count
-                          ? str("B changes nothing: A already has %s.", strs_and(repeated))
+    return repeated.count ? str("B changes nothing: A already has %s.", strs_and(repeated))
                           : NO_CHANGE ".";
-    if (head->judgement.word != JUDGED_SAME || head->judgement.deciding_length) {
-        findings_add_caveat(&head->findings, why); /* what decided stays first */
-        return;
-    }
-    head->judgement.reason = str("%s %s", why, head->judgement.reason);
 }
 
-/* Identical runs are undecided if they did not exercise the change. The result precedes that. */
-static void lead_with_identical_runs(const struct compare_report *report, struct head *head)
+/* Identical runs are undecided if they did not exercise the change. Returns their result, or "". */
+static const char *describe_undecided_identical_runs(const struct compare_report *report)
 {
     const struct runs *runs = report->runs;
-    if (head->judgement.word != JUDGED_UNDECIDED || !runs->done || runs->metrics_only ||
-        !runs->sides[0].plan || !runs_are_identical(runs, 0, 1))
-        return;
+    if (!runs->done || runs->metrics_only || !runs->sides[0].plan ||
+        !runs_are_identical(runs, 0, 1))
+        return "";
     const struct results *results = &runs->sides[0].sweep.results;
-    const char *result = str("A and B give identical runs%s; ",
-                             IF(results_main_failover(results), ", with a median failover of %s",
-                                results_main_value(results, RESULT_FAILOVER)));
-    head->judgement.reason = str("%s%s", result, head->judgement.reason);
-    if (head->judgement.deciding_length)
-        head->judgement.deciding_length += strlen(result);
+    return str("A and B give identical runs%s.",
+               IF(results_main_failover(results), ", with a median failover of %s",
+                  results_main_value(results, RESULT_FAILOVER)));
 }
 
 void compare_print_head(const struct compare_report *report, struct doc *doc)
@@ -124,11 +116,12 @@ void compare_print_head(const struct compare_report *report, struct doc *doc)
     if (is_finished && head.judgement.word == JUDGED_UNDECIDED)
         head.decision = compare_decision_hint(report, 1);
     if (doc->format == DOC_HTML && compare_runs_are_identical(report))
-        explain_identical_runs(report, &head);
+        findings_add_caveat(&head.findings, explain_identical_runs(report, head.changes.count > 0));
     else if (!head.changes.count)
         findings_add_caveat(&head.findings, NO_CHANGE ".");
-    if (doc->format == DOC_HTML && is_finished && !compare_runs_are_identical(report))
-        lead_with_identical_runs(report, &head);
+    if (doc->format == DOC_HTML && is_finished && head.judgement.word == JUDGED_UNDECIDED &&
+        !compare_runs_are_identical(report))
+        findings_add_caveat(&head.findings, describe_undecided_identical_runs(report));
     if (is_finished && stated == VERDICT_PASS)
         head.command = compare_next_command(report, 1);
     else /* each kind of failed run gets its command below */
