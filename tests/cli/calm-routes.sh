@@ -113,6 +113,6 @@ old='--set=cluster.raft.peer_backoff=["10ms", "10240ms"]'
 holds "a follower that returns hears a heartbeat before its timeout" mean_within leaders.disrupted 0 0 returns
 holds "but sometimes deposes the leader if heartbeats back off as appends do" \
     mean_within leaders.disrupted 0.1 0.4 returns "$old"
-expect "that is explained" 0 "$program" explain "$folder/returns.json" --seed 2 "$old"
+expect "that is explained" 0 "$program" explain "$folder/returns.json" --seed 2 -v "$old"
 tells "by the back-off" "was deposed although it was healthy" "the next connection attempt was not yet due"
 holds "and the first advice is pre-vote" advised "cluster.raft.pre_vote=true"

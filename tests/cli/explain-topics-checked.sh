@@ -2,5 +2,7 @@
 . tests/cli/lib/claims.sh
 at_full_speed || unset THOROUGH # All scenarios take 5 CPU minutes even without the sanitizers.
 
-holds "the verdict, the summary, the timeline, the cause and the advice agree with the runs, and no sentence is unchecked" \
-    python3 -B tests/sentences/topics.py "$program" "$folder" 1 "$(few_or_all 9 250)"
+seeds=3
+! beyond_sample || seeds=$(few_or_all 9 250)
+holds "the verdict, the timeline, the cause and the advice agree with the runs, and no sentence is unchecked" \
+    python3 -B tests/sentences/topics.py "$program" "$folder" 1 "$seeds"

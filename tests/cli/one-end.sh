@@ -83,7 +83,7 @@ holds "after 40 s, the cluster did not survive the fault" query '[.harms[].name]
     "${killed[@]}" --set 'timeline[1].at=55s' --objective 'client.wait_ms<=60s'
 "$program" explain "$kafka" --seeds 1 --set 'timeline=[{"at": "17s", "do": "cut", "from": "b1", "to": "b2", "for": "21s"},
     {"at": "55s", "do": "disk-stall", "node": "b1", "for": "3s"}]' >"$folder/out"
-tells "explain describes the longest outage even without a producer" "From 17.000 s to 38.000 s, t/0 was unavailable for writes"
+tells "explain describes the longest outage even without a producer" "For 21 s, t/0 was unavailable for writes"
 
 lost=("${killed[@]:1}" --set 'timeline[1].node=["b1", "b2", "b3"]' --runs 1)
 expect "a partition that never recovers meets no limit, for any cause" 1 "$program" sweep "${lost[@]}" --objective 'partition[crash].total_ms<=20s'

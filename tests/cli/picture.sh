@@ -133,7 +133,7 @@ holds "a pass with two failovers is about the longer one, although a client wait
                      {"at": "22s", "do": "crash", "node": "leader", "for": "4s"}]'
 holds "the default limit begins with that failover" page_satisfies "
     facts['limit']['at'] == 22e6 and 'by default' in facts['limit']['words']"
-holds "the plot has that limit too" grep -q 'by default, until' "$folder"/pictures/*.gp
+holds "the plot has that limit too" grep -q 'by default, for the one that began at 22.000 s' "$folder"/pictures/*.gp
 holds "  and marks a pass in green" grep -q "label .22.000 s to .*'#00694e'" "$folder"/pictures/*.gp
 holds "the default limit is not drawn if an objective replaces it" pass_shows "'default' not in facts.get('limit', {}).get('words', '')" \
     --set "$faults" --set 'objectives={"outage.total_ms": "<= 9s"}'

@@ -90,7 +90,7 @@ holds "a picture says why a wait outlasted the failover" grep -q 'still waited f
 page plot "$kafka" --objective 'client.wait_ms<=10s' --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "25s"},
     {"at": "55s", "do": "crash", "node": "controller", "for": "5s"}]'
 timeline kafka-seed1 >"$folder/out"
-holds "a picture's timeline names the fault behind the verdict, and no harmless election" eval 'says "The disk stall on" && lacks "lost its controller"'
+holds "a picture's timeline names the fault behind the verdict, and no harmless election" eval 'says "disk was stalled" && lacks "lost its controller"'
 "$program" explain "$kafka" -v --runs 1 --set 'timeline=[{"at": "15s", "do": "crash", "node": ["n4", "n5"], "for": "35s"},
     {"at": "22s", "do": "crash", "node": "n1"}]' >"$folder/out"
 holds "a broker's crash does not move the loss of the quorum" says_like '15.000 s [^0-9]*n4 and n5 crashed.* Only n6 could respond'
