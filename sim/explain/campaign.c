@@ -209,6 +209,9 @@ static const char *deviation_text(const struct explain *explain, uint32_t at)
     if (start->blocked_to_ns > start->restart.at_ns)
         return str("%s had been blocked from %s to %s.", node, str_at(start->blocked_from_ns),
                    str_at(min_u64(start->blocked_to_ns, campaign->at_ns)));
+    if (start->restart.how == RESTART_REFUSED)
+        return str("%s had shortened its timeout at %s, when it rejected %s for an older log.",
+                   node, str_at(start->restart.at_ns), name_of(explain, start->restart.who));
     uint32_t factor = explain->cluster->nodes[campaign->node]->host.restart_factor;
     const struct fault_query set = {.node = campaign->node, .effects = EFFECT(SETS_TIMEOUT)};
     if (timer_expired_on_schedule(explain, at))
