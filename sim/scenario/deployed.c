@@ -908,6 +908,15 @@ uint32_t options_of_member(const struct json *json, const cJSON *member)
     return position < system_setting_count() ? setting_at(position)->controls : 0;
 }
 
+const char *tick_setting_name(const struct json *json)
+{
+    const struct setting *setting = recommended_setting_for(preset_of(json), HEARTBEAT);
+    if (!setting || !(setting->controls & TICK) || !setting_is_time(setting))
+        return NULL;
+    const char *passed_on = strchr(setting->name, '='); /* as in --etcd-arg=heartbeat-interval */
+    return passed_on ? passed_on + 1 : setting->name;
+}
+
 static bool refuse_assignment(const struct deployment *deployment,
                               const struct assignment *assignment, const char *why,
                               struct error *error)

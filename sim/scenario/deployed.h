@@ -62,6 +62,9 @@ const char *scalar_text(const cJSON *value);
 bool is_system_setting_member(const struct json *json, const cJSON *member);
 /* Returns the options (enum option_bit) that such a member controls; 0 for a broker setting. */
 uint32_t options_of_member(const struct json *json, const cJSON *member);
+/* Returns the setting that is both the heartbeat interval and the tick of the preset's system, such
+ * as etcd's heartbeat-interval, or NULL. The scenario must have a preset. */
+const char *tick_setting_name(const struct json *json);
 /* Applies such members, which were moved to `members`, as --set does. But a broker setting does not
  * replace any of the scenario's first `own_count` values. `filed`, which may be NULL, is the file
  * that the members override. */

@@ -883,7 +883,7 @@ static bool check_ranges(const struct node_options *options, struct error *error
     if (options->burst || options->tick_phase_given)
         return refuse(error, "\"missed_ticks\" and \"tick_phase\" require \"tick\"");
     if (raft->election_min == 0)
-        return refuse(error, "\"election_timeout\" must be above 0; " BOTH_TIMERS);
+        return refuse(error, "\"election_timeout\" must be a range above 0; " BOTH_TIMERS);
     if (raft->heartbeat == 0)
         return refuse(error, "\"election_timeout\" requires a \"heartbeat\" above 0; " BOTH_TIMERS);
     if (raft->grain > raft->election_min)

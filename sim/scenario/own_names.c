@@ -132,9 +132,25 @@ static cJSON *move_member(cJSON *object, cJSON *member, cJSON *detached)
     return detached;
 }
 
+/* In a system such as etcd, the election timeout is counted in heartbeats. So beside the system's
+ * own election timeout, "heartbeat" is the system's setting too, and gets that name. */
+static void rename_heartbeat(const struct json *json, cJSON *object)
+{
+    cJSON *heartbeat = json_member(object, "heartbeat");
+    if (!heartbeat)
+        return;
+    uint32_t named = 0;
+    for (const cJSON *member = object->child; member; member = member->next)
+        named |= options_of_member(json, member);
+    const char *name = named & ELECTION && !(named & HEARTBEAT) ? tick_setting_name(json) : NULL;
+    if (name)
+        must(cJSON_AddItemToObject(object, name, cJSON_DetachItemViaPointer(object, heartbeat)));
+}
+
 cJSON *own_names_detach_from_raft(struct json *json)
 {
     cJSON *raft = raft_in(json), *detached = NULL;
+    rename_heartbeat(json, raft);
     for (cJSON *member = cJSON_IsObject(raft) ? raft->child : NULL, *next; member; member = next) {
         next = member->next;
         if (is_system_setting_member(json, member))
@@ -158,6 +174,7 @@ static void add_node_object(struct node_objects *all, const struct json *json, c
 {
     if (!cJSON_IsObject(object))
         return;
+    rename_heartbeat(json, object);
     struct node_object found = {.object = object};
     for (const cJSON *member = object->child; member; member = member->next) {
         uint32_t named = options_of_member(json, member);

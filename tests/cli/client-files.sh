@@ -120,6 +120,10 @@ etcd plain ''
 holds "etcd's election timeout may be one number" same_run one.json ticks.json
 holds "  also in --set" same_run plain.json ticks.json --set cluster.raft.election_timeout=5s
 holds "  and --set overrides it" same_run one.json plain.json --set election-timeout=1000
+etcd timed ', "election_timeout": "4s", "heartbeat": "200ms"'
+etcd counted ', "tick": "200ms", "election_ticks": 20'
+holds "  and the heartbeat beside it is etcd's" same_run timed.json counted.json
+holds "  also in a distribution of etcd" same_run timed.json counted.json --set cluster.raft.preset=k3s
 write_etcd_settings etcd 3 'heartbeat-interval: 200' 'election-timeout: 2000'
 etcd both ', "settings": "etcd.yaml", "election-timeout": 4000'
 etcd merged ', "tick": "200ms", "election_ticks": 20'
@@ -131,6 +135,8 @@ restart() { echo "{\"at\": \"$1\", \"do\": \"restart\", \"node\": \"leader\", \"
 etcd named '' ", \"timeline\": [$(restart 5s '"election-timeout": 300, "heartbeat-interval": 50')]"
 etcd keyed '' ", \"timeline\": [$(restart 5s '"election_ticks": 6, "tick": "50ms"')]"
 holds "a restart takes the system's names" same_run named.json keyed.json
+etcd timed '' ", \"timeline\": [$(restart 5s '"heartbeat": "50ms", "election_timeout": "300ms"')]"
+holds "  or two times" same_run timed.json keyed.json
 etcd undone '' ", \"timeline\": [$(restart 5s '"election-timeout": 3000'), $(restart 9s '"heartbeat-interval": 50')]"
 refused "  unless one would undo another" "must give the same settings" run undone.json
 etcd short ', "election-timeout": 100'

@@ -219,7 +219,7 @@ TEST(options_that_make_no_sense_together_are_refused)
         {"etcd", "{'min_election_ticks': 9}", "\"min_election_ticks\" must be at least"},
         {"etcd", "{'max_election_ticks': 10}", "\"max_election_ticks\" must be above"},
         {"etcd", "{'election_timeout': ['1s', '2s']}", "requires a \"heartbeat\" above 0"},
-        {"etcd", "{'heartbeat': '1s'}", "\"election_timeout\" must be above 0"},
+        {"etcd", "{'heartbeat': '1s'}", "\"election_timeout\" must be a range above 0"},
         {"etcd", "{'priority': 1}", "requires \"flavor\": \"raft-rs\""},
         {"etcd", "{'tick_phase': '100ms'}", "\"tick_phase\" must be shorter than \"tick\""},
         {"paper", "{'tick_phase': '1ms'}", "require \"tick\""},
