@@ -76,7 +76,7 @@ tells "  and so does a dead link in a page that was not named" "docs/ has 23 pag
 
 holds "the changelog's latest release is this program's version" \
     test "raftsim $(sed -n 's/^## \([0-9][^ ]*\).*/\1/p' CHANGELOG.md | head -n 1)" = "$("$program" --version)"
-holds "  and no release is listed twice" test -z "$(grep -o '^## [0-9.]*' CHANGELOG.md | sort | uniq -d)"
+holds "  and no release is listed twice" test -z "$(grep -o '^## [0-9][0-9.]*' CHANGELOG.md | sort | uniq -d)"
 
 version=$("$program" --version | cut -d ' ' -f 2)
 release_notes() { scripts/package/notes "$program" "$1" https://example.org/r; }
