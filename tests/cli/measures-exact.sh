@@ -8,3 +8,5 @@ holds "a majority whose votes come too late is no split vote" \
     json_has '.metrics | .split_votes == 0 and .["terms.failed.unreachable"] >= 9'
 "$program" run scenarios/split-vote.json --format json >"$folder/out"
 holds "candidates that share the votes are a split vote" json_has '.metrics.split_votes > 0'
+"$program" run scenarios/figures/kafka-controllers.json --format json >"$folder/out"
+holds "a resumed node's vote in an old term leaves that term a split vote" json_has '.metrics.split_votes == 1'
