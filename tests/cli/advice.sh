@@ -1,7 +1,7 @@
 # Tests which settings the commands `explain` and `tune` may advise.
 . tests/cli/lib/claims.sh
 
-sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
+sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/incident.md >"$folder/etcd.log"
 from_logs=$folder/night.json
 expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$from_logs"
 trace_hash() { "$program" run "$from_logs" --format golden "$@" | grep trace; }

@@ -65,7 +65,7 @@ for words in "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=fa
     run_in_terminal dumb 60 "$program" $words --runs 400 >"$folder/out"
     holds "${words%% *} fits a narrow terminal" width_is_between 30 60
 done
-sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
+sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/incident.md >"$folder/etcd.log"
 expect "a diagnosis at a narrow terminal" 0 run_in_terminal dumb 60 "$program" diagnose "$folder/etcd.log" \
     --runs "$(few_or_all 2 200)"
 holds "fits it" width_is_between 40 60

@@ -123,7 +123,7 @@ def election_needs_controller(case: Case) -> Iterator[str]:
 def safe_settings_lose_nothing(case: Case) -> Iterator[str]:
     """Raft loses no data. Nor does Kafka with acks=all, clean elections, no power failure, and more in-sync replicas than
     erased disks.
-    docs/partitions.md: "A power failure of the last ISR member can lose acknowledged records."
+    docs/lost-data.md: "A power failure of the last ISR member can lose acknowledged records."
     docs/reference.md: "Acknowledged writes that existed only on erased disks are reported as `data-lost`."
     """
     erased = sum(fault["do"] in ("wipe", "destroy") for fault in case.incident["timeline"])
