@@ -1,5 +1,5 @@
 /* The second stage of reading logs: removes envelopes, the text that journals, container runtimes
- * and collectors put around a program's line. docs/logs.md lists the forms. */
+ * and collectors put around a program's line. docs/incident.md lists the forms. */
 #ifndef SIM_LOGS_ENVELOPE_H
 #define SIM_LOGS_ENVELOPE_H
 
