@@ -13,6 +13,8 @@
 
 /* As in the extra time, an outage that outlasts this many events counts as never ending. */
 enum { RERUN_EVENTS_MAX = 5000000 };
+/* Each rerun takes as much memory as the original, so only a few are kept. */
+enum { RERUN_SLOTS = 4 };
 
 /* When a leader or partition first worked after the rerun diverged. */
 struct recovery {
@@ -20,15 +22,22 @@ struct recovery {
     bool lacks_only_write;
 };
 
-struct rerun {
+/* One rerun, which is kept for further questions about the same repair. */
+struct rerun_slot {
+    struct rerun *owner;
     struct run *run;          /* NULL until a question needs it */
     struct scenario scenario; /* shares all with the original, except `clients` */
     bool goes_on;
     uint64_t last_event;
     struct recovery (*recoveries)[OUTAGE_OF_CLIENT]; /* by partition and subject */
+    size_t periods_repeated; /* how many of the original's periods the rerun has passed */
+    struct rerun_question last_question;
+};
+
+struct rerun {
+    struct rerun_slot slots[RERUN_SLOTS];
     struct map answers;
     struct fault_periods periods; /* of the original */
-    size_t periods_repeated;      /* how many of them the rerun has passed */
     bool compares_traces;         /* only a user's code can differ, so this is usually off */
     uint64_t differs_ns;          /* a rerun had left the original's trace by then; 0: never */
 };
@@ -54,23 +63,23 @@ static bool lacks_only_write(const struct measures *measures, const struct outag
              fault_find(cluster, blocked));
 }
 
-static struct recovery *recovery_at(const struct rerun *rerun, enum outage_subject subject,
+static struct recovery *recovery_at(const struct rerun_slot *slot, enum outage_subject subject,
                                     struct flow_id who)
 {
-    return &rerun->recoveries[subject == OUTAGE_OF_LEADER ? 0 : who.number][subject];
+    return &slot->recoveries[subject == OUTAGE_OF_LEADER ? 0 : who.number][subject];
 }
 
-static void advance(struct rerun *rerun, uint64_t to_ns)
+static void advance(struct rerun_slot *slot, uint64_t to_ns)
 {
-    const struct measures *measures = rerun->run->measures;
-    const struct no_repair change = rerun->scenario.no_repair;
-    rerun->goes_on = run_until(rerun->run, to_ns);
-    for (size_t i = 0; i <= rerun->scenario.layout.partition_count; i++)
+    const struct measures *measures = slot->run->measures;
+    const struct no_repair change = slot->scenario.no_repair;
+    slot->goes_on = run_until(slot->run, to_ns);
+    for (size_t i = 0; i <= slot->scenario.layout.partition_count; i++)
         for (size_t subject = 0; subject < OUTAGE_OF_CLIENT; subject++)
-            rerun->recoveries[i][subject] = (struct recovery){change.from_ns, false};
+            slot->recoveries[i][subject] = (struct recovery){change.from_ns, false};
     for (struct outage one = {0};
          outage_next(measures, OUTAGES_OF_ALL & ~OUTAGES_OF(CLIENT), &one);) {
-        struct recovery *known = recovery_at(rerun, one.subject, one.who);
+        struct recovery *known = recovery_at(slot, one.subject, one.who);
         /* A length covers one outage. To survive, the cluster must also get past an outage
          * that follows at once. */
         uint64_t by_ns = change.only_marked ? change.from_ns : known->at_ns;
@@ -83,20 +92,21 @@ static void advance(struct rerun *rerun, uint64_t to_ns)
 /* Compares the rerun's trace with the original's, at each step up to the one that it withholds. */
 static void check_period(void *context, struct interval time)
 {
-    struct rerun *rerun = context;
-    if (!rerun->compares_traces || time.to_ns > rerun->scenario.no_repair.from_ns ||
-        rerun->periods_repeated == rerun->periods.count || rerun->differs_ns)
+    struct rerun_slot *slot = context;
+    struct rerun *rerun = slot->owner;
+    if (!rerun->compares_traces || time.to_ns > slot->scenario.no_repair.from_ns ||
+        slot->periods_repeated == rerun->periods.count || rerun->differs_ns)
         return;
-    if (rerun->periods.items[rerun->periods_repeated++].trace_hash !=
-        trace_hash_value(&rerun->run->cluster->stream->hash))
+    if (rerun->periods.items[slot->periods_repeated++].trace_hash !=
+        trace_hash_value(&slot->run->cluster->stream->hash))
         rerun->differs_ns = time.to_ns;
 }
 
 /* Runs the original's seed again, up to the moment at which the rerun diverges. */
-static void replay(struct rerun *rerun, const struct run *original, struct no_repair change)
+static void replay(struct rerun_slot *slot, const struct run *original, struct no_repair change)
 {
     const struct scenario *scenario = original->scenario;
-    struct scenario *copy = &rerun->scenario;
+    struct scenario *copy = &slot->scenario;
     free(copy->clients);
     *copy = *scenario;
     copy->clients = allocate(scenario->client_count + 1, sizeof *copy->clients);
@@ -106,9 +116,9 @@ static void replay(struct rerun *rerun, const struct run *original, struct no_re
     copy->no_repair = change;
     copy->no_repair.until_ns += 2 * DERIVED_LIMIT_MAX_NS; /* for later questions */
     scenario_keep_clients_sending(copy);
-    free(rerun->recoveries);
-    rerun->recoveries = allocate(scenario->layout.partition_count + 1, sizeof *rerun->recoveries);
-    rerun->run = rerun->run ? rerun->run : run_new();
+    free(slot->recoveries);
+    slot->recoveries = allocate(scenario->layout.partition_count + 1, sizeof *slot->recoveries);
+    slot->run = slot->run ? slot->run : run_new();
     const struct world *world = original->world;
     /* The original's trial run has covered the reruns that it needs before it ends. */
     const struct run_options options = {.backend = world->forced_backend,
@@ -116,19 +126,21 @@ static void replay(struct rerun *rerun, const struct run *original, struct no_re
                                             max_u64(world->time_limit_ns, copy->no_repair.until_ns),
                                         .skips_trial = !world->ended,
                                         .trial_limit_ns = copy->no_repair.until_ns};
-    run_prepare(rerun->run, copy, original->seed, &options);
-    rerun->periods_repeated = 0;
-    rerun->run->world->on_fault_period = check_period;
-    rerun->run->world->fault_period_context = rerun;
-    advance(rerun, change.from_ns);
-    rerun->last_event = rerun->run->cluster->popped + RERUN_EVENTS_MAX;
+    run_prepare(slot->run, copy, original->seed, &options);
+    slot->owner = original->rerun;
+    slot->periods_repeated = 0;
+    slot->run->world->on_fault_period = check_period;
+    slot->run->world->fault_period_context = slot;
+    advance(slot, change.from_ns);
+    slot->last_event = slot->run->cluster->popped + RERUN_EVENTS_MAX;
 }
 
-static struct recovery recovery_of(const struct rerun *rerun, const struct rerun_question *question)
+static struct recovery recovery_of(const struct rerun_slot *slot,
+                                   const struct rerun_question *question)
 {
     if (question->subject != OUTAGE_OF_CLIENT)
-        return *recovery_at(rerun, question->subject, question->who);
-    const struct service *service = measures_service(rerun->run->measures);
+        return *recovery_at(slot, question->subject, question->who);
+    const struct service *service = measures_service(slot->run->measures);
     uint64_t served_ns = first_served_ns(service, question->who, ANY_REQUEST);
     if (!served_ns || served_ns > question->seen_end_ns)
         served_ns = first_served_ns(service, question->who, question->sent_ns);
@@ -143,19 +155,19 @@ static uint64_t hindsight_ns(const struct run *run, const struct rerun_question 
     return question->change.only_marked ? 0 : RELAPSE_NS + LONG_WAIT_NS + 1;
 }
 
-static uint64_t find_end_ns(struct rerun *rerun, const struct rerun_question *question)
+static uint64_t find_end_ns(struct rerun_slot *slot, const struct rerun_question *question)
 {
-    const struct cluster_state *cluster = rerun->run->cluster;
+    const struct cluster_state *cluster = slot->run->cluster;
     uint64_t until_ns = question->change.until_ns;
     for (;;) {
-        const struct recovery recovery = recovery_of(rerun, question);
-        uint64_t known_ns = min_u64(recovery.at_ns, until_ns) + hindsight_ns(rerun->run, question);
-        if (cluster->now_ns >= known_ns || !rerun->goes_on || cluster->popped > rerun->last_event) {
+        const struct recovery recovery = recovery_of(slot, question);
+        uint64_t known_ns = min_u64(recovery.at_ns, until_ns) + hindsight_ns(slot->run, question);
+        if (cluster->now_ns >= known_ns || !slot->goes_on || cluster->popped > slot->last_event) {
             if (recovery.lacks_only_write && !question->change.only_marked)
                 return 0;
             return recovery.at_ns > until_ns ? NS_MAX : recovery.at_ns;
         }
-        advance(rerun, min_u64(known_ns, cluster->now_ns + NS_PER_S));
+        advance(slot, min_u64(known_ns, cluster->now_ns + NS_PER_S));
     }
 }
 
@@ -185,21 +197,52 @@ static void fail_original(const struct run *original, const struct judge *failur
     judge->what_to = (uint16_t)min_u64(what_to, end);
 }
 
+static bool withholds_same_repair(const struct rerun_slot *slot, struct no_repair change)
+{
+    return slot->scenario.no_repair.from_ns == change.from_ns &&
+           slot->scenario.no_repair.only_marked == change.only_marked;
+}
+
+static bool is_about_same_wait(const struct rerun_question *a, const struct rerun_question *b)
+{
+    return a->subject == b->subject && a->who.number == b->who.number &&
+           a->who.kind == b->who.kind && a->sent_ns == b->sent_ns &&
+           (a->sent_ns != WHOLE_FLOW || a->since_ns == b->since_ns);
+}
+
+/* Returns the slot that has the question's rerun, or else the one to replace. An outage or request
+ * that spans several repairs asks about each in turn, and so does the next one. Their reruns must
+ * not replace each other, or every question would start from the beginning. */
+static struct rerun_slot *choose_slot(const struct run *original,
+                                      const struct rerun_question *question)
+{
+    struct rerun_slot *slots = original->rerun->slots;
+    if (scenario_runs_user_code(original->scenario)) /* its reruns may each need processes */
+        return slots;
+    for (size_t i = 0; i < RERUN_SLOTS; i++)
+        if (withholds_same_repair(&slots[i], question->change))
+            return &slots[i];
+    for (size_t i = 0; i < RERUN_SLOTS; i++)
+        if (!slots[i].scenario.no_repair.from_ns ||
+            !is_about_same_wait(&slots[i].last_question, question))
+            return &slots[i];
+    return &slots[RERUN_SLOTS - 1];
+}
+
 static uint64_t ask(const struct run *original, const struct rerun_question *question)
 {
-    struct rerun *rerun = original->rerun;
-    const struct no_repair *latest = &rerun->scenario.no_repair;
     struct no_repair change = question->change;
     if (user_failure(original)) /* code that has crashed may not be called again */
         return 0;
     change.until_ns += hindsight_ns(original, question);
-    if (latest->from_ns != change.from_ns || latest->only_marked != change.only_marked ||
-        latest->until_ns < change.until_ns)
-        replay(rerun, original, change);
-    uint64_t end_ns = find_end_ns(rerun, question);
-    if (!user_failure(rerun->run))
+    struct rerun_slot *slot = choose_slot(original, question);
+    if (!withholds_same_repair(slot, change) || slot->scenario.no_repair.until_ns < change.until_ns)
+        replay(slot, original, change);
+    slot->last_question = *question;
+    uint64_t end_ns = find_end_ns(slot, question);
+    if (!user_failure(slot->run))
         return end_ns;
-    IN_OWN_SCOPE(fail_original(original, user_failure(rerun->run), *latest));
+    IN_OWN_SCOPE(fail_original(original, user_failure(slot->run), slot->scenario.no_repair));
     return 0;
 }
 
@@ -249,7 +292,9 @@ void rerun_open(struct run *run, const struct run_options *options)
     bool can_rerun = !run->scenario->no_repair.from_ns && !(options && options->driver);
     struct rerun *rerun = run->rerun = run->rerun ? run->rerun : allocate(1, sizeof *run->rerun);
     map_clear(&rerun->answers);
-    rerun->periods.count = rerun->differs_ns = rerun->scenario.no_repair.from_ns = 0;
+    rerun->periods.count = rerun->differs_ns = 0;
+    for (size_t i = 0; i < RERUN_SLOTS; i++)
+        rerun->slots[i].scenario.no_repair.from_ns = 0;
     rerun->compares_traces = run->checks_laws || scenario_runs_user_code(run->scenario);
     run->world->on_fault_period =
         can_rerun && !(options && options->ignores_survival) ? store_period : NULL;
@@ -273,11 +318,13 @@ void rerun_free(struct rerun *rerun)
 {
     if (!rerun)
         return;
-    if (rerun->run)
-        run_free(rerun->run);
-    free(rerun->scenario.clients);
+    for (struct rerun_slot *slot = rerun->slots; slot < rerun->slots + RERUN_SLOTS; slot++) {
+        if (slot->run)
+            run_free(slot->run);
+        free(slot->scenario.clients);
+        free(slot->recoveries);
+    }
     map_close(&rerun->answers);
-    free(rerun->recoveries);
     free(rerun->periods.items);
     free(rerun);
 }
