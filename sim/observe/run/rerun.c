@@ -14,7 +14,7 @@
 /* As in the extra time, an outage that outlasts this many events counts as never ending. */
 enum { RERUN_EVENTS_MAX = 5000000 };
 /* Each rerun takes as much memory as the original, so only a few are kept. */
-enum { RERUN_SLOTS = 4 };
+enum { RERUN_SLOTS = 8 };
 
 /* When a leader or partition first worked after the rerun diverged. */
 struct recovery {
