@@ -217,7 +217,9 @@ static struct rerun_slot *choose_slot(const struct run *original,
                                       const struct rerun_question *question)
 {
     struct rerun_slot *slots = original->rerun->slots;
-    if (scenario_runs_user_code(original->scenario)) /* its reruns may each need processes */
+    /* Questions that stop the timeline come grouped by repair, so one slot is enough for them. A
+     * user's code gets only one too, because each of its reruns may need a process. */
+    if (!question->change.only_marked || scenario_runs_user_code(original->scenario))
         return slots;
     for (size_t i = 0; i < RERUN_SLOTS; i++)
         if (withholds_same_repair(&slots[i], question->change))
