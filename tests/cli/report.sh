@@ -163,7 +163,7 @@ beyond_sample || exit 0
 "$program" sweep scenarios/leader-isolated.json --seeds 1..20 --store "$folder/isolated.db" >/dev/null
 expect "outages of another cause" 1 "$program" report "$folder/plain.db" --with "$folder/isolated.db" --out "$folder/causes"
 holds "are compared with all of this one" has causes "Compared: all outages"
-holds "and each curve says whose it is" grep -q '<title>isolated<' "$folder/causes/compared.svg"
+holds "and each curve says whose it is" grep -q '<title>leader-isolated<' "$folder/causes/compared.svg"
 refused "changes to runs that are made" "--set, --strict and --store need a scenario" report "$folder/plain.db" --set seed=2
 if command -v sqlite3 >/dev/null; then
     sqlite3 "$folder/cold.db" "PRAGMA user_version = 9"
