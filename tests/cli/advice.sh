@@ -135,7 +135,7 @@ explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "isolate", "node": ["n2", 
 holds "a leader is cut off as well if the others are" judged PASS
 explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"]}' --set duration=20m
 holds "of a long run, the beginning is searched" eval 'advised "Run 7 voters" && says "duration="'
-explain_raft_scenario etcd-3.5 3 "$crash"', {"at": "9s", "do": "isolate", "node": "n1", "for": "700ms"}' "${hurry[@]}"
+explain_raft_scenario etcd-3.5 3 "${crash/n1/leader}"', {"at": "9s", "do": "isolate", "node": "n1", "for": "700ms"}' "${hurry[@]}"
 holds "a timeout that a short cut would outlast has a warning" advised Halve "Risks needless" "\"isolate\" fault"
 
 # Runs explain on a Kafka cluster with one topic and a producer.
@@ -181,7 +181,7 @@ explain_kafka_scenario "$four" '"partitions": 1' '{"at": "12s", "do": "disk-slow
 holds "stopping a slow broker is not dismissed by the longest wait alone" advised "stop the faulty node"
 explain_kafka_scenario "$four" '"partitions": 1' '{"at": "12s", "do": "isolate", "node": "n1"}' --set 'clients[0].produce.acks="1"'
 holds "an isolated leader is not said to step down" \
-    eval 'says_like "isolation of n1 .* n1.s session expired.* n2 was elected" && says "a leader acknowledges a record before any follower" &&
+    eval 'says_like "n1 was isolated .* n1.s session expired.* n2 was elected" && says "a leader acknowledges a record before any follower" &&
         lacks -E "step(ped|s) down"'
 plan empty '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "clients": [{"propose": {"every": "1s"}}],
  "timeline": [{"at": "20s", "do": "destroy", "node": ["n2", "n3"], "for": "10s"}, {"at": "22s", "do": "crash", "node": "n1", "for": "35s"}]}'
