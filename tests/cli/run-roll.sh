@@ -46,6 +46,19 @@ claim "items go in timeline order, and wait until a node that left has its vote 
     '[.actions[].nodes[0]] == ["n3", "n2", "n1"] and .actions[1].at_ms - .actions[0].end_ms > 10000' \
     --set cluster.startup=0s --set 'cluster.raft={"preset": "consul", "stop_leaves": true}' \
     --set "timeline=[$(stop_of n3), $(stop_of n2), $(stop_of n1)]"
+step_of() { echo "{\"at\": \"20s\", \"healthy_for\": \"5s\", $1}"; }
+learner=$(step_of '"do": "add-node", "node": "n4", "as": "learner"')
+spare=(--set cluster.startup=0s --set cluster.nodes=4 --set cluster.voters=3)
+claim "a promotion waits until the cluster has been healthy with the learner" 0 raft \
+    '.actions[1].at_ms >= .actions[0].end_ms + 5000' "${spare[@]}" \
+    --set "timeline=[$learner, $(step_of '"do": "add-node", "node": "n4"')]"
+claim "  and a shutdown waits for the transfer before it, even with no healthy time" 0 raft \
+    '.actions[1].at_ms > .actions[0].at_ms' --set cluster.startup=0s \
+    --set "timeline=[$(step_of '"do": "transfer", "to": "follower"'), $(stop_of follower)]"
+claim "  and the verdict names an operation that never completes" 6 raft \
+    "$(harm fault-not-fired 'waited for the remove-node in timeline[0], which never completed')" \
+    --set cluster.nodes=1 --set clients=null \
+    --set "timeline=[$(step_of '"do": "remove-node", "node": "n1"'), $(stop_of n1)]"
 claim "a roll waits for a snapshot" 0 raft "$all_turns and .metrics.failover_ms < 1000 and .actions[1].at_ms > 50000" \
     --set cluster.startup=0s --set 'timeline[0].for=20s' \
     --set 'cluster.raft.snapshot={"every": 10, "keep": 5, "restore": "20s"}'

@@ -46,6 +46,10 @@ refused "a scenario takes only one" "several need --preset" test own.json --sett
 
 for id in 1 2 3 4; do printf 'node.id=%s\nprocess.roles=broker\nlog.dirs=/k\n' $id >brokers/$id.properties; done
 printf 'node.id=9\nprocess.roles=controller\n' >brokers/9.properties
+echo 'min.insync.replicas=2' >first.properties
+echo 'min.insync.replicas=1' >second.properties
+refused "a later properties file may be another broker's, so it overrides nothing" "is 1 here, but 2 on" \
+    new --preset kraft --settings first.properties --settings second.properties
 reads "servers are counted by their files" kraft brokers "4 brokers (node.id, 1.properties:1)"
 
 echo '{kind: KafkaNodePool, metadata: {name: all}, spec: {replicas: 5, roles: [broker, controller]}}' >operator/pool.yaml

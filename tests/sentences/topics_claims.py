@@ -720,6 +720,12 @@ def had_backlog(ctx, name, total, slowest):
 NO_RECOVERY = ", and would not have recovered by itself"
 
 
+@checks("<w>, while <n> was still starting(?:: .*)?")
+def waited_for_start(ctx: Context, outage: str, node: str) -> Any:
+    restarts = ctx.trace.find("started", node=node, how="again")
+    return bool(restarts) and judge_part(ctx, outage + NO_RECOVERY)
+
+
 @checks("the cluster did not survive the <w> at <t>: <w>")
 def named_fault_was_not_survived(ctx: Context, fault: str, at: Range, reason: str) -> Any:
     return began_then(ctx, fault, at) and judge_part(ctx, f"the cluster did not survive the fault: {reason}")

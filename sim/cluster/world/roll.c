@@ -18,6 +18,10 @@
      EFFECT(BLOCKS_DIALS) | EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) |                       \
      EFFECT(HOLDS_MESSAGES) | EFFECT(SILENCES_BROKER))
 
+/* Requests that the cluster carries out without becoming unhealthy at once. */
+#define OPERATION_EFFECTS                                                                          \
+    (EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS) | EFFECT(TRANSFERS) | EFFECT(ELECTS))
+
 struct waiting_item {
     uint64_t due_ns;      /* when its next turn became due; valid if `is_due` */
     uint64_t turn_end_ns; /* when its latest turn ends by itself, or else when that began */
@@ -205,13 +209,26 @@ static bool is_any_due(const struct world *world)
     return false;
 }
 
+/* If the latest waiting action is an operation, only healthy time after its completion counts. */
+static bool has_been_healthy_for(const struct world *world, uint64_t length_ns)
+{
+    const struct health_wait *wait = &world->state.health_wait;
+    const struct deed *latest = wait->after ? &world->state.deeds[wait->after - 1] : NULL;
+    uint64_t since_ns = world->roll->healthy_since_ns;
+    if (latest && action_does(latest->action, OPERATION_EFFECTS)) {
+        if (latest->running || world->state.now_ns < latest->began_ns + CHECK_INTERVAL_NS)
+            return false;
+        since_ns = max_u64(since_ns, latest->ended_ns);
+    }
+    return wait->is_healthy && world->state.now_ns - since_ns >= length_ns;
+}
+
 static bool may_begin(const struct world *world, uint32_t index)
 {
     const struct roll *roll = world->roll;
     uint64_t now_ns = world->state.now_ns;
     return roll->items[index].is_due && now_ns >= roll->items[index].turn_end_ns &&
-           world->state.health_wait.is_healthy &&
-           now_ns - roll->healthy_since_ns >= world->state.scenario->items[index].healthy_for_ns;
+           has_been_healthy_for(world, world->state.scenario->items[index].healthy_for_ns);
 }
 
 /* An action that only waits for its previous turn's "for" to end is not late. */

@@ -36,6 +36,11 @@ const char *stopped_roll_text(const struct cluster_state *cluster)
     const struct health_wait *wait = &cluster->health_wait;
     const struct item *item = &cluster->scenario->items[wait->item - 1];
     const struct deed *turn = wait->after ? &cluster->deeds[wait->after - 1] : NULL;
+    if (wait->is_healthy && turn && turn->running &&
+        action_does(turn->action, EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS)))
+        return str("the %s in %s waited for the %s in %s, which never completed",
+                   item->action->name, item->place.path, turn->action->name,
+                   cluster->scenario->items[turn->item].place.path);
     const char *why = obstacle_text(cluster, wait->obstacle);
     bool is_same_roll = turn && (turn->item + 1 == wait->item || wait->obstacle.is_own ||
                                  (!item->turns && turn->action == item->action));

@@ -6,7 +6,7 @@
 
 #include "sim/base/map.h"
 #include "sim/cluster/faults.h"
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/world/deed.h"
 #include "sim/observe/measure/wait_repair.h"
 #include "sim/observe/run/run.h"
 #include "sim/observe/run/settle.h"
@@ -228,6 +228,9 @@ static void store_period(void *context, struct interval time)
     for (uint32_t i = 0; i < world->active_count && period.all_marked; i++)
         period.all_marked =
             run->scenario->items[run->cluster->deeds[world->active[i]].item].until_repaired;
+    for (uint32_t id = 1; id <= run->cluster->node_count; id++)
+        if (node_is_restarting(world, id))
+            raft_set_add(&period.restarting, id);
     /* Thousands of faults may overlap. Their number and the latest ones tell periods apart. */
     enum { FAULTS_HASHED = 64 };
     period.situation = world->active_count;
