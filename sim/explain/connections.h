@@ -26,9 +26,9 @@ struct found_delays {
     const struct message_wait *items[WAITS_SHOWN];
     uint32_t count;
 };
-/* Returns those of the old leader at the start of the outage. */
+/* Returns the old leader's delayed or lost messages at the start of the outage. */
 struct found_delays delays_of_lost_leader(const struct explain *explain, uint32_t outage_index);
-/* Returns those that slowed the new leader's first commit at the end of the outage. */
+/* Returns the messages that slowed the new leader's first commit at the end of the outage. */
 struct found_delays delays_of_new_leader(const struct explain *explain, uint32_t outage_index);
 
 /* Returns a clause such as "n1 could not dial n2 (bad certificate)" for a RECORD_DISCONNECTED. */

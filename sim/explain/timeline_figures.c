@@ -1,4 +1,5 @@
-/* Adds measured waits to a timeline: those of Raft's clients, and the one that it is about. */
+/* Adds measured waits to a timeline: how long Raft's clients waited, and the wait that the
+ * timeline explains. */
 #include "sim/cluster/sets.h"
 #include "sim/explain/timeline_parts.h"
 #include "sim/observe/harms/outages.h"

@@ -26,7 +26,7 @@ struct strs variant_command_sets(const struct trial_variant *variant,
     struct trial_variant whole = {0};
     struct scenario changed = {0};
     variant_append_changes(&whole, variant);
-    /* The variant may add entries, so the indexes are those of the changed scenario. */
+    /* The variant may add entries, so the indexes refer to the changed scenario. */
     if (variant->tried && variant->scores->targetless && apply_variant(variant, scenario, &changed))
         add_optional_entries(&whole.sets, &changed, variant->scores->targetless);
     scenario_close(&changed);

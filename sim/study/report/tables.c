@@ -194,7 +194,7 @@ void part_times(const struct report_page *report_page, struct doc *doc)
 void part_download(const struct report_page *report_page, struct doc *doc)
 {
     (void)report_page;
-    web_csv_link(doc, "these figures, and those of every other metric,");
+    web_csv_link(doc, "the figures for all metrics");
 }
 
 /* ---- terms ---- */
