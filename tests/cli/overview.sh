@@ -18,7 +18,9 @@ plan suite/wrong '{"nodes": 3}'
 
 expect "a suite as JSON has its exit status" 2 "$program" test "$folder/suite" --format json --out "$folder/page" \
     --summary "$folder/summary.md"
-holds "  and equals the file beside the page" cmp "$folder/out" "$folder/page/results.json"
+without_folders() { sed 's|[^" ]*/||g' "$1"; }
+holds "  and equals the file beside the page" cmp <(without_folders "$folder/out") <(without_folders "$folder/page/results.json")
+holds "  which does not reveal the user's folders" test "$(cat "$folder"/page/results.{json,csv} | grep -cF "$folder/")" = 0
 "$program" sweep "$folder/suite/limit.json" --format json >"$folder/sweep.json"
 "$program" sweep "$folder/suite/limit.json" --format csv >"$folder/sweep.csv"
 # Checks a Python condition. The variable `page` holds the contents of results.json, and `rows` maps each scenario's

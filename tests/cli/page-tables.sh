@@ -7,7 +7,7 @@ agrees() { python3 -B tests/cli/lib/page_tables.py "$1" "$folder/$2"; } # kind o
 has() { grep -qF -- "$2" "$folder/$1"; }                               # file, words
 has_not() { [ -s "$folder/$1" ] && ! has "$@"; }
 first_chart_is() { grep -m1 -o 'href="\./[^"]*svg"' "$folder/$1/index.html" | grep -qF -- "$2"; }
-hides_paths() { ! grep -qrF --include='*.html' --include='*.svg' -e "$folder/" -e "$(realpath "$program")" "$folder/$1"; }
+hides_paths() { ! grep -qrF --include='*.html' --include='*.svg' --include='results.*' -e "$folder/" -e "$(realpath "$program")" "$folder/$1"; }
 # Arguments: kind of check, folder.
 check_page()
 {

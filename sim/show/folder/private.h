@@ -5,8 +5,8 @@
 #include "sim/base/base.h"
 #include "sim/base/paths.h"
 
-/* Rewrites an HTML file so that each absolute path of `paths` stands there without its folder. Does
- * nothing if the file does not exist. */
-bool hide_folders_in_page(const char *page, const struct paths *paths, struct error *error);
+/* Removes the folder from each absolute path of `paths` in an HTML, JSON or CSV file. Does nothing
+ * if the file does not exist. */
+bool hide_folders_in_file(const char *file, const struct paths *paths, struct error *error);
 
 #endif
