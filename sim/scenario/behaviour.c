@@ -30,6 +30,18 @@ static const struct behaviour_row {
 #include "sim/scenario/systems/systems.def"
 };
 
+/* The most time that the preset's GAP adds after a leader fails. */
+static const struct gap_delay {
+    const char *systems;
+    uint32_t seconds;
+    /* The election itself takes longer, but only if a node is silent. Otherwise the delay follows
+     * every election, and only clients notice it. */
+    bool is_in_silent_failover;
+} gap_delays[] = {
+#define GAP_DELAY(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
 const char *behaviour_name(enum behaviour behaviour)
 {
     return behaviours[behaviour].name;
@@ -85,6 +97,19 @@ const char *preset_why_waits_unknown(const char *preset)
     const struct preset *found = preset ? preset_find(preset) : NULL;
     const struct preset_gap *gap = found ? preset_gap_of(found->name) : NULL;
     return gap ? gap->why_waits_unknown : NULL;
+}
+
+struct missing_delays preset_missing_delays(const char *preset, bool has_silent_node)
+{
+    const struct preset *found = preset ? preset_find(preset) : NULL;
+    for (size_t i = 0; found && i < countof(gap_delays); i++) {
+        const struct gap_delay *row = &gap_delays[i];
+        uint64_t delay_ns = row->seconds * NS_PER_S;
+        if (preset_is_of(row->systems, found->name) &&
+            (has_silent_node || !row->is_in_silent_failover))
+            return (struct missing_delays){row->is_in_silent_failover ? delay_ns : 0, delay_ns};
+    }
+    return (struct missing_delays){0};
 }
 
 const char *preset_source_of_default(const char *preset, enum behaviour behaviour)

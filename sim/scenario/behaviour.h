@@ -27,6 +27,16 @@ const char *preset_why_unknown(const char *preset, enum behaviour behaviour);
 /* Returns a phrase if the preset leaves out a layer that decides how long clients wait, such as a
  * lease above Raft, and otherwise NULL. `preset` may be an alias, or NULL. */
 const char *preset_why_waits_unknown(const char *preset);
+
+/* The most that the parts which a preset leaves out can add to a failover, and to a client's wait
+ * during one. */
+struct missing_delays {
+    uint64_t failover_ns, wait_ns;
+};
+/* `preset` may be an alias, or NULL. `has_silent_node` says whether a node may fail without closing
+ * its connections. */
+struct missing_delays preset_missing_delays(const char *preset, bool has_silent_node);
+
 /* Returns why the simulation's default is right for the preset, or NULL if no row says so. */
 const char *preset_source_of_default(const char *preset, enum behaviour behaviour);
 

@@ -46,6 +46,21 @@ done
 expect "a study compares three systems" 0 "$program" compare "$file" --runs 3 --matrix cluster.raft.preset=etcd,pd,cockroachdb-22.2
 tells "  and prints the gap of each" "$lease" "CockroachDB's range lease"
 
+# Runs the last scenario of run_fault. Argument: an objective.
+limited() { "$program" run "$file" --objective "$1"; }
+run_fault cockroachdb-23.2 "$crash"
+expect "a wait is undecided if the missing lease could take it past its limit" 6 limited 'client.wait_ms<=8s'
+tells "  and the verdict says by how much" "the real system can take up to 9 s longer"
+expect "  but meets a limit that leaves room for the lease" 0 limited 'client.wait_ms<=20s'
+expect "  and misses one that is too low even without it" 1 limited 'client.wait_ms<=1s'
+expect "the lease does not delay the failover" 0 limited 'failover_ms<=8s'
+expect "  or the clients, if only a follower fails" 0 "$program" run "$file" --objective 'client.wait_ms<=8s' \
+    --set 'timeline[0].node=follower'
+run_fault redpanda "$pause"
+expect "Redpanda's failover needs room for the wait for a silent node" 6 limited 'failover_ms<=6s'
+run_fault redpanda "$crash"
+expect "  but not after a crash" 0 limited 'failover_ms<=6s'
+
 expect "list describes a preset" 0 "$program" list presets cockroachdb-22.2
 tells "  with its evidence and what is not known" "is an approximation, only read from source" "not known disk:" "waits:"
 expect "list describes a measured preset" 0 "$program" list presets etcd-3.6
