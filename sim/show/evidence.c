@@ -16,13 +16,14 @@ static const struct measurement_row {
 };
 
 struct preset_evidence {
-    const char *against; /* all of the preset's measurements; NULL: it has none */
-    bool is_indirect;    /* it has measurements, and each ran a stand-in */
+    const char *against;  /* all of the preset's measurements; NULL: it has none */
+    const char *stand_in; /* what ran first, if every measurement ran a stand-in; otherwise NULL */
 };
 
 static struct preset_evidence evidence_of_preset(const struct preset *preset)
 {
     struct strs lines = {0};
+    const char *first = NULL;
     bool is_direct = false;
     for (size_t i = 0; i < countof(measurements); i++) {
         const struct measurement_row *row = &measurements[i];
@@ -30,18 +31,19 @@ static struct preset_evidence evidence_of_preset(const struct preset *preset)
             continue;
         const char *ran = JOIN(" ", row->ran, IF(row->stand_in, "(%s)", row->stand_in));
         strs_add(&lines, str("%s: %s", ran, row->compared));
+        first = first ? first : ran;
         is_direct |= !row->stand_in;
     }
     return (struct preset_evidence){.against = lines.count ? strs_join(lines, "; ") : NULL,
-                                    .is_indirect = lines.count && !is_direct};
+                                    .stand_in = is_direct ? NULL : first};
 }
 
 const char *preset_describe_evidence(const struct preset *preset)
 {
     struct preset_evidence evidence = evidence_of_preset(preset);
-    const char *basis = !evidence.against      ? "only read from source, not measured"
-                        : evidence.is_indirect ? "measured against a close substitute"
-                                               : "measured against the real system";
+    const char *basis = !evidence.against   ? "only read from source, not measured"
+                        : evidence.stand_in ? str("measured against %s", evidence.stand_in)
+                                            : "measured against the real system";
     return str("The preset %s %s.", preset->approximation ? "is an approximation," : "was", basis);
 }
 
@@ -61,7 +63,7 @@ void preset_evidence_add_json(cJSON *object, const struct preset *preset)
     add_unknown(&unknown, "waits", preset_why_waits_unknown(preset->name));
     ADD_KEYS(object, KEY("evidence", preset_describe_evidence(preset)),
              KEY_IF(evidence.against, "measured_against", evidence.against),
-             KEY_IF(evidence.is_indirect, "measured_on_stand_in", (bool)true),
+             KEY_IF(evidence.stand_in, "measured_on_stand_in", (bool)true),
              KEY_IF(preset->approximation, "approximation", preset->approximation),
              KEY_IF(gap, "leaves_out", gap->sentence), KEY_IF(unknown.count, "not_known", unknown));
 }

@@ -126,7 +126,7 @@ static const char *elector_words(const struct scenario *scenario)
     const struct elector_rules *elector = scenario->elector;
     if (elector->build && scenario->user_code != USER_CODE_AS_RUN)
         return "your elector";
-    return str("elector %s%s", elector->name,
+    return str("%s%s", describe_elector(elector),
                IF(elector->build, " (build %08" PRIx64 ")", elector->build >> 32));
 }
 
@@ -223,7 +223,7 @@ const char *scenario_title(const struct scenario *scenario)
     const char *system = scenario->preset && strcmp(scenario->preset, elector) == 0
                              ? str("preset and elector %s", elector)
                              : JOIN(", ", IF(scenario->preset, "preset %s", scenario->preset),
-                                    IF(*elector, "elector %s", elector));
+                                    *elector ? describe_elector(scenario->elector) : "");
     return JOIN(", ", size, system, network_loss_text(scenario));
 }
 

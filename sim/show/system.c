@@ -1,5 +1,7 @@
 #include "sim/show/system.h"
 
+#include <string.h>
+
 #include "sim/scenario/system_settings.h"
 #include "sim/show/notes.h"
 
@@ -53,4 +55,11 @@ const char *describe_system_caveat(const struct scenario *scenario)
 {
     return SENTENCES(system_start_warning(scenario), idle_leader_warning(scenario),
                      notes_describe_model(scenario));
+}
+
+const char *describe_elector(const struct elector_rules *elector)
+{
+    /* "elector fixed" would read as if the elector never changed. */
+    return strcmp(elector->name, "fixed") == 0 ? "corrected Chronik elector"
+                                               : str("elector %s", str_escaped(elector->name));
 }

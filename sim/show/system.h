@@ -11,4 +11,7 @@ const char *system_start_warning(const struct scenario *scenario);
  * notes on what the simulation leaves out. */
 const char *describe_system_caveat(const struct scenario *scenario);
 
+/* Returns a phrase such as "elector kraft". */
+const char *describe_elector(const struct elector_rules *elector);
+
 #endif

@@ -87,7 +87,7 @@ plan early '{"duration": "20s", "cluster": {"nodes": 3}, "timeline": [{"at": "1s
 build_library refusing "$deaf
 s/node->start.check_quorum && !body->transfer && //"
 "$program" run -v "$folder/early.json" --backend "$folder/librefusing.so" >"$folder/out"
-holds "a leader works although a node that it refuses campaigns in higher terms" says 'safe, live,'
+holds "a leader works although a node that it refuses campaigns in higher terms" says 'safety and liveness held'
 # With this one too, nobody gets a vote after term 20. The timeouts are so long that the extra time runs out
 # before liveness can be judged.
 build_library deposing "$deaf

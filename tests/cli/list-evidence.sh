@@ -7,7 +7,7 @@ preset_has() { json_has "any(.[]; .name == \$name and ($2))" --arg name "$1"; } 
 holds "a preset that met its product and its library is measured, and names both versions" preset_has rabbitmq \
     '(.measured_against | test("RabbitMQ 4.2.5: .*; ra 2.2.0 \\(")) and (has("measured_on_stand_in") | not)'
 holds "one that met only libraries is measured on a stand-in" preset_has keeper \
-    '.measured_on_stand_in and (.evidence | contains("close substitute"))'
+    '.measured_on_stand_in and (.evidence | contains("against ClickHouse/NuRaft b053451 (its Raft library)"))'
 holds "a preset does not inherit the measurement of the one whose name it extends" preset_has nomad-1.8 \
     '.measured_on_stand_in and (.measured_against | contains("Nomad") | not)'
 holds "the origin of a fork is a stand-in" preset_has cowsql .measured_on_stand_in

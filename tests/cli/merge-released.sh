@@ -28,7 +28,7 @@ holds "  as run_by" json_has '.run_by == "1.0.0"'
 plan kafka '{"duration": "2s", "cluster": {"nodes": 3, "raft": {"preset": "kraft"}}, "topics": [{"name": "t", "partitions": 1}]}'
 "$program" sweep "$folder/kafka.json" --runs 1 --store "$folder/kafka.db" >/dev/null && as_release "$folder/kafka.db" 0.4.1
 merge "$folder/kafka.db" >"$folder/out"
-tells "a Kafka preset has the elector that its release gave it" "elector fixed"
+tells "a Kafka preset has the elector that its release gave it" "corrected Chronik elector"
 
 cp "$old/1.1.0/power-11.db" "$folder/excused.db"
 sqlite3 "$folder/excused.db" "UPDATE run SET excused_harms = 'requests-failed' WHERE seed <= 2"

@@ -16,7 +16,7 @@ holds "a preset without an elector gets Kafka's" defaults_to kraft --set cluster
 holds "  and so does the paper's" defaults_to kraft --set cluster.raft.preset=paper
 holds "  and a scenario without a preset" defaults_to kraft --set cluster.raft=null
 expect "an elector that the scenario names wins" 0 "$program" run "$unnamed" --set elector.rules=fixed
-tells "  and the title names it" "preset chronik-2.2.3, elector fixed, seed 1"
+tells "  and the title names it" "preset chronik-2.2.3, corrected Chronik elector, seed 1"
 
 plan partition-leader '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "chronik-2.2.3"}},
     "topics": [{"name": "orders", "partitions": 1}], "clients": [{"produce": {"topic": "orders", "every": "100ms"}}],
@@ -57,10 +57,11 @@ chmod +x "$folder/slow.py"
 expect "a slow failover fails" 4 "$program" test "${chronik[@]}" --only crash --runs 1 --format json --elector "$folder/slow.py"
 holds "  and its reason omits the repair that only the clients waited for" jq -e \
     '.rows[0] | .until_repaired and (.details | test("no working leader for 5") and (test("after the repair") | not))' "$folder/out"
-for rules in fixed kraft; do
+for row in "fixed:corrected Chronik elector" "kraft:elector kraft"; do
+    rules=${row%:*}
     expect "the elector $rules survives that crash" 0 \
         "$program" test "${chronik[@]}" --only crash --runs 2 --strict --set "elector.rules=$rules"
-    holds "  and the verdict names it" judged PASS "(elector $rules)"
+    holds "  and the verdict names it" judged PASS "(${row#*:})"
 done
 expect "a default cluster that never fails over does not excuse a slow failover" 1 \
     "$program" test "${chronik[@]}" --only power --runs 4 "${unblocked[@]}" --set elector.rules=fixed --set elector.timeout=50s

@@ -93,5 +93,5 @@ holds "by lengthening it" says '"quorum_timeout": "150ms"'
 
 expect "test takes a cluster with another elector" 0 "$program" test --preset chronik --brokers 3 --nodes 5 --only crash \
     --set elector.rules=fixed
-holds "and names it in the verdict" judged PASS "chronik-2.2.3 (elector fixed)"
+holds "and names it in the verdict" judged PASS "chronik-2.2.3 (corrected Chronik elector)"
 tells "controllers beyond the brokers are dedicated" "5 controllers (2 dedicated)"

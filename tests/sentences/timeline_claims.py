@@ -36,7 +36,7 @@ def is_safe(ctx):
     return not facts.reuses_a_term()
 
 
-@checks_sentence("^safe, live")
+@checks_sentence("^(?:safe, live|safety and liveness held)")
 def ends_with_leader(ctx):
     return ctx.facts.outages[-1].leader
 

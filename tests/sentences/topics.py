@@ -62,7 +62,7 @@ def judge_controller_elections(scenario, lines, result, text, judged):
     kept = [line for line in lines if '"node":"b' not in line or '"record":"action_' in line]
     facts = Facts(renamed, Setting(scenario["cluster"]["raft"], 2000 * MS, 2000 * MS),
                   with_raft_names("\n".join(kept)).splitlines(), outage_starts(result))
-    story = with_raft_names(re.sub(r", elector \S+,", ",", text))
+    story = with_raft_names(re.sub(r", (?:elector \S+|corrected Chronik elector),", ",", text))
     known = {re.sub(r"^At \S+ s ", "The controller ", sentence).removesuffix("."): all(claims.values())
              for sentence, claims in check_story(facts, story) if claims}
     for sentence, holds in judged:

@@ -769,7 +769,7 @@ def longest_failover(ctx, wait):
     return wait.has(max(one["end_ms"] - one["start_ms"] for one in rows) * MS)
 
 
-@checks("safe, live, no other checks")
+@checks("safety and liveness held")
 def safe_and_live(ctx):
     return ctx.trace.find("serving")[-1]["node"] and not ctx.trace.scenario.get("expect")
 

@@ -8,6 +8,7 @@
 #include "sim/show/plot/data.h"
 #include "sim/show/plot/plot.h"
 #include "sim/show/run_judgement.h"
+#include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 
 /* Pixels of the PNG, from its top and its left. */
@@ -159,11 +160,10 @@ static void title(const struct sheet *sheet)
     const char *name = str_shortened(scenario->name, TITLE_COLUMNS - 24);
     put(sheet, MARGIN, TITLE, str("%s, seed %" PRIu64, name, run->seed), "left font ',14'");
     subtitle(sheet);
-    const char *needed =
-        str("%s simulated; %s%s%s", str_span(run->simulated_ns),
-            str_counted(scenario->node_count, "node"),
-            IF(scenario->preset, ", preset %s", scenario->preset),
-            IF(scenario->elector, ", elector %s", str_escaped(scenario->elector->name)));
+    const char *needed = str("%s simulated; %s%s%s", str_span(run->simulated_ns),
+                             str_counted(scenario->node_count, "node"),
+                             IF(scenario->preset, ", preset %s", scenario->preset),
+                             IF(scenario->elector, ", %s", describe_elector(scenario->elector)));
     const char *all =
         str("%s, %s events, trace %016" PRIx64, needed, str_count(run->events), run->trace_hash);
     put(sheet, MARGIN, sheet->head - SUBTITLE_ROW,

@@ -161,9 +161,9 @@ const struct spec_topic *find_weakest_topic(const struct cluster_spec *given,
 /* Returns the name of a group whose offsets are stored in this partition. */
 static const char *group_name_for_partition(uint32_t partition, uint64_t partitions)
 {
-    const char *name = "billing";
+    const char *name = "example";
     for (uint32_t number = 1; group_hash(name) % partitions != partition; number++)
-        name = str("billing-%u", number);
+        name = str("example-%u", number);
     return name;
 }
 
