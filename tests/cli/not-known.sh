@@ -60,6 +60,10 @@ run_fault redpanda "$pause"
 expect "Redpanda's failover needs room for the wait for a silent node" 6 limited 'failover_ms<=6s'
 run_fault redpanda "$crash"
 expect "  but not after a crash" 0 limited 'failover_ms<=6s'
+run_fault rabbitmq "$pause"
+expect "a preset that covers only a crash meets no limit after a pause" 6 limited 'failover_ms<=1s'
+run_fault rabbitmq "$crash"
+expect "  but does after a crash" 0 limited 'failover_ms<=1s'
 
 expect "list describes a preset" 0 "$program" list presets cockroachdb-22.2
 tells "  with its evidence and what is not known" "is an approximation, only read from source" "not known disk:" "waits:"
