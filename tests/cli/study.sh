@@ -133,7 +133,7 @@ tells "a metric without values does not hide a slower failover" "no value for --
 holds "  and does not clear the rows" judged UNDECIDED "2 of 2 rows are undecided"
 beyond_sample || exit 0
 "$program" new --zones 3 --fault zone |
-    jq 'del(.objectives) | .clients = [{propose: {every: "100ms"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/sizes.json"
+    jq 'del(.objectives) | .clients = [{propose: {every: "100ms", ask: "leader"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/sizes.json"
 "$program" compare "$folder/sizes.json" --runs 20 --matrix cluster.nodes=3,4,5 >"$folder/out"
 tells "a row with a harm does not tie with a clean one" "Best: 3 nodes"
 holds "  so no harm is blamed on the clean one" lacks -E "3 nodes or|harm occurs there too"
@@ -150,7 +150,7 @@ holds "a row that is worse is not put down to chance" lacks -E "no clear change|
 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --both 'accept=["read-never-stale"]' >"$folder/out"
 tells "accepted rules are noted" "accepted rules do not fail a run: read-never-stale"
 "$program" new --preset etcd-3.6 --fault zone |
-    jq 'del(.objectives) | .clients = [{propose: {every: "100ms"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
+    jq 'del(.objectives) | .clients = [{propose: {every: "100ms", ask: "leader"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
 "$program" report "$folder/zone.json" --runs "$(few_or_all 30 60)" --matrix election-timeout=1000,1500,5000 --out "$folder/zone" >/dev/null 2>"$folder/out"
 tells "a longer timeout raises the limit for the same client outage" "left clients without service"
 tells "  which does not make it the best" "Best: 1000 ms"

@@ -173,8 +173,7 @@ def possible_reasons(program: str, result: Json, word: str, status: int) -> list
                     for each in result.get("standard_faults") or [] if each["result"] == "worse"]
         return objectives("missed") + checks + harms + clusters + (changes("worse") or baseline)
     if word == "WARN":
-        budget = [["budget ran out"]] if "raftsim test decides" in members(result, "reason") else []  # in tune
-        return harms + checks + objectives("undecided") + budget
+        return harms + checks + objectives("undecided")
     if word in ("BETTER", "WORSE"):
         return changes(word.lower()) + harms + objectives("missed")
     return objectives("undecided") if status == 6 else []

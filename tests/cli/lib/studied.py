@@ -76,7 +76,8 @@ for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), stri
 (curves,) = folder.glob("*-curves.dat")
 stem = curves.name.removesuffix("-curves.dat")
 for name, _, data in read_data_blocks(curves):
-    (row,) = [row for row in rows if " / ".join(row["keys"].values()) == re.sub(r"^.* = | (ms|nodes)\b", "", name)]
+    values = [re.sub(r"^.* = | (ms|nodes)\b", "", part) for part in name.split(" and ")]
+    (row,) = [row for row in rows if list(row["keys"].values()) == values]
     assert round_to_3_places(line[0] for line in data) == round_to_3_places(row["failover_ms_percentiles"]), name
     assert round_to_3_places([data[50][0]]) == round_to_3_places([row["failover_ms"]["p50"]]), name
 is_grid = (folder / f"{stem}-map.dat").exists()
