@@ -12,6 +12,7 @@
 #include "sim/base/str.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
+#include "sim/observe/measure/measure.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
@@ -189,14 +190,30 @@ bool take_setting(void *field, const char *argument, struct error *error)
     return add_key_value_override(field, argument, "PATH=VALUE", error);
 }
 
+/* Refuses a metric of single requests, and names the flag that does compare and plot it. */
+static bool refuse_request_metric(struct error *error, const char *name, const char *statistic)
+{
+    bool is_percentile = statistic && *statistic == 'p';
+    return refuse(error,
+                  "'%.80s' has no value per run; to compare or plot it, replace this flag with a "
+                  "limit, such as --objective '%.80s.%.20s<=500ms'",
+                  name, name, is_percentile ? statistic : "p50");
+}
+
 bool take_metric(void *field, const char *argument, struct error *error)
 {
     struct metric_ref ref;
     struct suggestion nearest;
-    if (!metric_resolve(argument, &ref, &nearest))
+    if (!metric_resolve(argument, &ref, &nearest)) {
+        const char *dot = strrchr(argument, '.');
+        const char *name = dot ? str("%.*s", (int)(dot - argument), argument) : "";
+        if (dot && statistic_known(dot + 1) && metric_resolve(name, &ref, NULL) &&
+            ref.metric->kind == METRIC_REQUEST)
+            return refuse_request_metric(error, name, dot + 1);
         return refuse(error, "unknown metric '%.80s'%s", argument, suggest_hint(&nearest).text);
+    }
     if (ref.metric->kind == METRIC_REQUEST)
-        return refuse(error, "'%s' has no value per run; limit it with --objective", argument);
+        return refuse_request_metric(error, argument, NULL);
     return take_text(field, argument, error);
 }
 

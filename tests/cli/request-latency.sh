@@ -78,6 +78,10 @@ check "acks=0 cannot measure it" 6 "'acks=0' in reason" run "$kafka" --set 'clie
 check "nor can a client without replies" 6 "'replies' in reason" \
     run "$raft" --set 'clients=[{"propose": {"every": "1s", "ask": "leader"}}]' "${every[@]}"
 refused "it has no value per run" "no value per run" compare "$raft" --set duration=9s --metric $latency
+holds "  and the error names a flag that takes it" grep -qF -e "--objective '$latency.p50<=500ms'" "$folder/err"
+refused "a percentile of it gets the same hint" "--objective '$latency.p75<=500ms'" report "$raft" --metric $latency.p75
+expect "  and that flag works" 0 "$program" report "$raft" --runs 20 --objective "$latency.p75<=500ms" --out "$folder/charts"
+holds "  with a chart of the latency" grep -qr --include='*.gp' "$latency" "$folder/charts"
 
 check "failovers are counted" 0 "(samples, sample_unit, page['light']) == (2, 'failover', 'green')" \
     sweep "$raft" --runs 2 --objective 'failover.outage_ms.max<=1m'
