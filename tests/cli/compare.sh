@@ -191,6 +191,8 @@ shorter=("$program" compare "$folder/far.json" --runs 30 --set election-timeout=
 expect "a shorter timeout on placeholder delays keeps its exit status" 0 "${shorter[@]}"
 holds "  but is not advised" judged UNDECIDED "may depose healthy leaders"
 tells "  and the headline says why" "B shortens a timeout" "The delays in this scenario are placeholders"
+expect "so it does in a matrix" 0 "$program" compare "$folder/far.json" --runs 30 --matrix election-timeout=500,1000
+tells "  whose headline names the setting once" "(B), the change shortens a timeout"
 shorter+=(--both network.loss=0)
 beyond_sample || exit 0
 expect "with delays of the user's own" 0 "${shorter[@]}" --runs 200 --format json --summary "$folder/far.md" --out "$folder/far"

@@ -165,7 +165,7 @@ static cJSON *tree_of_vetoes(const struct compare_report *report)
     for (uint32_t side = 1; side < report->runs->side_count; side++)
         if (report->variants[side].change.veto.count)
             ADD_ITEM(list, OBJECT(KEY("b", side_id(report, side)),
-                                  KEY("sentence", describe_risky_timeout(report, side))));
+                                  KEY("sentence", describe_risky_timeout(report, side, false))));
     return list;
 }
 
