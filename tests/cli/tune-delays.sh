@@ -21,3 +21,11 @@ holds "  passes, and names both" json_has '.judgement.word == "PASS" and .disk_w
     (.assumed_delays | contains("9 ms") and contains("fsync 2 ms"))'
 expect "a timeout that must grow" 0 tune --set cluster.raft.tick=5ms --format json
 holds "  gets neither remark" json_has '.verdict == "change" and .assumed_delays == null and .disk_warning == null'
+
+"$program" new --preset etcd --nodes 3 >"$folder/starter.json"
+tune_with_disk() { "$program" tune "$folder/starter.json" --runs 5 --budget 20ms --set disk.fsync=3ms "$@"; }
+expect "a starter scenario in which only the disk was measured" 0 tune_with_disk
+tells "  keeps its timeout, and names what is still a placeholder" "on assumed delays, keep" "jitter and loss in this scenario are placeholders"
+expect "  and its rate of needless elections does not pass" 1 tune_with_disk --needless
+expect "with a measured network too" 0 tune_with_disk --set 'network={"latency": {"uniform": ["1ms", "2ms"]}}'
+tells "  it gets a shorter timeout" "The shorter timeout rests on"

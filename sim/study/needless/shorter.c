@@ -13,15 +13,21 @@
 
 /* ---- delays that were not measured ---- */
 
-/* Returns true if the scenario has the jitter and disk times that `raftsim new` writes when it has
- * no metrics. */
-static bool has_template_delays(const struct scenario *scenario)
+bool has_template_network(const struct scenario *scenario)
 {
-    const struct distribution *latency = &scenario->classes[0].latency, *fsync = &scenario->fsync;
+    const struct link_class *link = &scenario->classes[0];
     uint64_t sigma = 0, loss = 0;
     return factor_parse("0.2", &sigma) && probability_parse("0.001", &loss) &&
-           latency->kind == DISTRIBUTION_LOGNORMAL && latency->b == sigma &&
-           scenario->classes[0].loss == loss && fsync->kind == DISTRIBUTION_UNIFORM &&
+           link->latency.kind == DISTRIBUTION_LOGNORMAL && link->latency.b == sigma &&
+           link->loss == loss;
+}
+
+/* Returns true if the scenario has the jitter, loss and disk times that `raftsim new` writes when
+ * it has no metrics. */
+static bool has_template_delays(const struct scenario *scenario)
+{
+    const struct distribution *fsync = &scenario->fsync;
+    return has_template_network(scenario) && fsync->kind == DISTRIBUTION_UNIFORM &&
            fsync->a == NS_PER_MS && fsync->b == 4 * NS_PER_MS;
 }
 
@@ -43,6 +49,9 @@ bool delays_are_placeholders(const struct scenario *scenario)
 
 const char *placeholders_text(const struct scenario *scenario)
 {
+    if (!delays_are_placeholders(scenario))
+        return "The network's jitter and loss in this scenario are placeholders. Replace them with "
+               "measured values (network.latency and network.loss).";
     bool invented = scenario->invented_delays;
     return str("The delays in this scenario are %s. Replace them with measured round trips and "
                "disk times%s.",

@@ -15,7 +15,11 @@
 /* Returns true if the delays were not measured: the scenario sets "invented_delays", still has the
  * default jitter and disk times that `raftsim new` prints, or gives no latency. */
 bool delays_are_placeholders(const struct scenario *scenario);
-/* Returns a warning that the delays were not measured, and how to fix that. */
+/* Returns true if the network still has the jitter and loss that `raftsim new` prints, whatever the
+ * disk times are. */
+bool has_template_network(const struct scenario *scenario);
+/* Returns a warning that the delays were not measured, and how to fix that. One of the two
+ * functions above must be true of the scenario. */
 const char *placeholders_text(const struct scenario *scenario);
 
 /* Returns true if any node, or the elector, has a shorter timeout in `after` than in `before`. */

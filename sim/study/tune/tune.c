@@ -335,6 +335,12 @@ static bool is_ruled_out(const struct tune *tune, const struct candidate *candid
            needless_verdict(&candidate->needless, tune->demands.a_day) == NEEDLESS_TOO_MANY;
 }
 
+/* The veto on placeholder delays: it rejects every shorter timeout. */
+static const char *veto_any_shorter(const struct scenario *before, const struct scenario *after)
+{
+    return shortens_timeouts(before, after) ? placeholders_text(before) : NULL;
+}
+
 /* Goes from the longest timeout down. The first that is ruled out stays, to show where the search
  * ends, and those below it are dropped; so does the second whose rate is unknown. On placeholder
  * delays no shorter one stays: its figures would tempt. Returns how many may do. */
@@ -346,8 +352,9 @@ static uint32_t screen(struct tune *tune, uint32_t from)
         struct candidate *one = &tune->candidates[i];
         if (!one->present && (ended || !can_be_read(tune, one)))
             continue;
-        if (ask_veto(tune, one, why_quick_checks_fail) && tune->placeholders)
+        if (tune->placeholders && ask_veto(tune, one, veto_any_shorter))
             continue;
+        ask_veto(tune, one, why_quick_checks_fail);
         one->tolerated_pause_ns = tolerated_pause_ns(tune->scenario, &one->timers);
         one->below_floor = why_below_recommended(tune->scenario, least_timeout_ns(&one->timers));
         measure_needless(tune, one);
