@@ -130,10 +130,9 @@ static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
 
 void tcp_add_rtt_samples(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
 {
-    enum { REMEMBERED = 48 }; /* older samples have less than 0.2 % of their weight left */
     if (tcp->rtt_ns == rtt_ns && tcp->deviation_ns == 0)
         return;
-    for (uint64_t i = 0; i < min_u64(count, REMEMBERED); i++) {
+    for (uint64_t i = 0; i < min_u64(count, TCP_SAMPLES_REMEMBERED); i++) {
         tcp->margin_end = 0;
         update_rtt_estimate(tcp, rtt_ns);
     }

@@ -11,6 +11,8 @@
 
 /* These sizes are for a 1500-byte Ethernet packet with TCP timestamps. */
 enum { TCP_PAYLOAD_MAX = 1448, TCP_HEADER_BYTES = 52, TCP_SACKS_MAX = 3 };
+/* Older round trips have less than 0.2 % of their weight left in the estimate. */
+enum { TCP_SAMPLES_REMEMBERED = 48 };
 enum { TCP_WINDOW_FIRST = 10 };                /* Linux: TCP_INIT_CWND */
 #define TCP_ACK_DELAY_NS (40 * NS_PER_MS)      /* Linux: TCP_DELACK_MIN */
 #define TCP_MEAN_ACK_DELAY_NS (42 * NS_PER_MS) /* the kernel's timers fire up to 4 ms late */

@@ -35,8 +35,24 @@ static void recreate_last_packet(const struct traffic_end *end, struct tcp *tcp,
         tcp_receive(peer, end->arrives_ns, &packet);
 }
 
+/* Adds the round trips of `count` writes to TCP's estimate, which decides when it retransmits. */
+static void add_round_trips(struct tcp *tcp, uint64_t count, const struct round_trips *trips,
+                            uint64_t key)
+{
+    if (!trips->latencies[SENDER]) {
+        tcp_add_rtt_samples(tcp, count, trips->median_ns);
+        return;
+    }
+    for (uint64_t i = 0; i < min_u64(count, TCP_SAMPLES_REMEMBERED); i++) {
+        uint64_t there_ns = distribution_sample(trips->latencies[SENDER], chance_draw(key, 2 * i));
+        uint64_t back_ns =
+            distribution_sample(trips->latencies[RECEIVER], chance_draw(key, 2 * i + 1));
+        tcp_add_rtt_samples(tcp, 1, min_u64(there_ns + back_ns, RTO_MAX_NS));
+    }
+}
+
 void traffic_hand_back(struct traffic *traffic, struct connection *connection, uint64_t now_ns,
-                       uint64_t rtt_ns)
+                       const struct round_trips *trips, uint64_t key)
 {
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         struct traffic_end *end = &traffic->ends[name];
@@ -48,7 +64,7 @@ void traffic_hand_back(struct traffic *traffic, struct connection *connection, u
         struct connection_end *real = &connection->ends[name];
         real->arrives_ns = max_u64(real->arrives_ns, end->arrives_ns);
         real->tcp.replies = end->replies;
-        tcp_add_rtt_samples(&real->tcp, end->count - (end->ack_ns != 0), rtt_ns);
+        add_round_trips(&real->tcp, end->count - (end->ack_ns != 0), trips, chance_draw(key, name));
         real->tcp.rtt_ns += end->ack_delay_ns;
     }
     for (enum end_name name = SENDER; name <= RECEIVER; name++)

@@ -5,6 +5,7 @@
 #ifndef SIM_CLUSTER_WORLD_TRAFFIC_H
 #define SIM_CLUSTER_WORLD_TRAFFIC_H
 
+#include "sim/base/distribution.h"
 #include "sim/cluster/world/connection.h"
 
 /* What one end of the connection has sent on the fast path, or left unacknowledged before. */
@@ -25,11 +26,19 @@ struct traffic {
     struct traffic_end ends[2];
 };
 
+/* The round trips that TCP would have measured on the fast path. */
+struct round_trips {
+    uint64_t median_ns;
+    /* The latency in each direction. Both are NULL if the median can stand for every round trip. */
+    const struct distribution *latencies[2];
+};
+
 /* Starts to follow a connection whose data has all arrived. */
 void traffic_take_over(struct traffic *traffic, const struct connection *connection);
-/* Brings both ends of the connection to the state in which the traffic would have left them. */
+/* Brings both ends of the connection to the state in which the traffic would have left them.
+ * `key` seeds the draws of round trips. */
 void traffic_hand_back(struct traffic *traffic, struct connection *connection, uint64_t now_ns,
-                       uint64_t rtt_ns);
+                       const struct round_trips *trips, uint64_t key);
 
 /* Returns how many more packets `end` needs for a message. Messages that are written at the same
  * instant share packets, so the result can be 0. */
