@@ -11,6 +11,8 @@ if at_full_speed; then
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 47 47 20
     holds "a fault meets no acknowledgement that had arrived before it" \
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 138 138
+    holds "a latency that varies widely gives the same retransmission timeouts" \
+        python3 -B tests/drawn/calm_routes.py "$program" "$folder" 72 72
     holds "a spike deposes a hashicorp/raft leader equally often on calm routes and on routes that stay awake" \
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 1000 "$(few_or_all 1000 1015)" 300
 fi

@@ -6,6 +6,11 @@ While no fault affects the connections between two nodes, raftsim normally deliv
 instead of simulating packets (the slow path). A negligible bandwidth limit and duplication rate force the slow path
 everywhere. Random TCP scenarios must give the same mean metrics with and without these settings.
 
+With a constant latency, many messages arrive at the same instant, and any order among them is right. Even the negligible
+bandwidth limit changes that order, by delaying packets for a few nanoseconds. A metric that depends on the order has no
+single right value: Nomad's reads on seed 7 take from 76 to 98 ms. So if one microsecond of jitter moves a metric on the
+slow path, the two paths are compared with that jitter.
+
 Seeds from 1000 on are latency spikes of about half of hashicorp/raft's lease, which a leader survives only if its replies
 are spread out. They need a few hundred runs.
 
@@ -24,7 +29,9 @@ from typing import Any
 
 FORCE_SLOW_PATH = ["--set", "network.bandwidth=100Gbit/s", "--set", "network.duplicate=0.000000001"]
 PRESETS = ["etcd-3.6", "nomad", "kraft-4.3", "hashicorp-1.6", "paper", "etcd-3.4", "vault", "nomad"]
-LATENCIES = ["1ms", {"uniform": ["500us", "2ms"]}, {"uniform": ["4ms", "6ms"]}, {"uniform": ["20ms", "24ms"]},
+CONSTANT_LATENCY = "1ms"
+BREAK_TIES = ["--set", 'network.latency={"uniform": ["1000us", "1001us"]}']
+LATENCIES = [CONSTANT_LATENCY, {"uniform": ["500us", "2ms"]}, {"uniform": ["4ms", "6ms"]}, {"uniform": ["20ms", "24ms"]},
              {"uniform": ["60ms", "70ms"]}, {"exponential": "10ms"}]
 METRICS = ["leaders.count", "terms.begun", "campaigns", "outage.total_ms", "commit_gap_ms", "entries.committed",
            "failover.elected_ms.max", "startup.total_ms", "client.outage_ms", "command.latency_ms",
@@ -114,6 +121,22 @@ def means_differ(fast: list[float], slow: list[float]) -> bool:
     return abs(means[0] - means[1]) > max(STANDARD_ERRORS * error, SHARE * max(means))
 
 
+def sweep_both_paths(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, tuple[list[float], list[float]]]:
+    """Returns each metric's values on the fast path and on the slow path."""
+    fast, slow = (sweep_metric_values(program, file, runs, flags + path) for path in ([], FORCE_SLOW_PATH))
+    return {metric: (fast[metric], slow[metric]) for metric in METRICS}
+
+
+def differing_metrics(program: str, file: Path, runs: str) -> dict[str, tuple[list[float], list[float]]]:
+    """Returns both paths' values of the metrics that differ between them."""
+    differing = {metric: values for metric, values in sweep_both_paths(program, file, runs, []).items() if means_differ(*values)}
+    if not differing or json.loads(file.read_text())["network"]["latency"] != CONSTANT_LATENCY:
+        return differing
+    jittered = sweep_both_paths(program, file, runs, BREAK_TIES)
+    return {metric: (fast, slow) for metric, (fast, slow) in differing.items()
+            if not means_differ(slow, jittered[metric][1]) or means_differ(*jittered[metric])}
+
+
 def main() -> None:
     program, folder, first, last = sys.argv[1:5]
     runs = sys.argv[5] if len(sys.argv) > 5 else "60"
@@ -121,13 +144,9 @@ def main() -> None:
     for seed in range(int(first), int(last) + 1):
         file = Path(folder) / f"calm-{seed}.json"
         file.write_text(json.dumps(random_spike(seed) if seed >= FIRST_SPIKE_SEED else random_scenario(seed)))
-        fast, slow = (sweep_metric_values(program, file, runs, []),
-                      sweep_metric_values(program, file, runs, FORCE_SLOW_PATH))
-        for metric in METRICS:
-            if means_differ(fast[metric], slow[metric]):
-                differences += 1
-                print(f"{file}: mean of {metric} is {statistics.fmean(fast[metric]):.2f} calm, "
-                      f"{statistics.fmean(slow[metric]):.2f} awake")
+        for metric, (fast, slow) in differing_metrics(program, file, runs).items():
+            differences += 1
+            print(f"{file}: mean of {metric} is {statistics.fmean(fast):.2f} calm, {statistics.fmean(slow):.2f} awake")
     sys.exit(differences > 0)
 
 

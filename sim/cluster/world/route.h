@@ -5,7 +5,8 @@
  * While a route is healthy and its connections are idle, it uses the *fast path*: messages are
  * delivered in order, and no packets are simulated. The fast path must not change any result, so it
  * takes only messages that an open connection would send at once. Any other message, a fault or a
- * lost packet starts *packet simulation* on the route's connections. */
+ * lost packet starts *packet simulation* on the route's connections. Messages that arrive on
+ * different connections at the same instant have no right order, and the two modes differ in it. */
 #ifndef SIM_CLUSTER_WORLD_ROUTE_H
 #define SIM_CLUSTER_WORLD_ROUTE_H
 
