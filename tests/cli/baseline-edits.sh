@@ -162,5 +162,10 @@ if beyond_sample; then
     expect "so does slower code behind an unchanged wrapper" 1 check "$folder/down.json" --elector "$folder/wrapper" --set duration=61s
 fi
 
-holds "no harmless edit of a random scenario hides a regression" python3 -B tests/drawn/gate_edits.py \
-    "$program" "$folder" 1 "$(few_or_all 6 100)" "$folder/libminimal.so"
+holds "no harmless edit of a random scenario hides a regression, or counts as a changed cluster" \
+    python3 -B tests/drawn/gate_edits.py "$program" "$folder" 1 "$(few_or_all 6 100)" "$folder/libminimal.so" \
+    harmless_edit_hides_no_regression harmless_edit_changes_no_cluster
+if beyond_sample && at_full_speed; then
+    holds "no harmless edit hides a cluster that is worse under the standard faults" \
+        python3 -B tests/drawn/gate_edits.py "$program" "$folder" 1 "$(few_or_all 1 6)" "" harmless_edit_hides_no_worse_cluster
+fi

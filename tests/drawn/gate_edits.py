@@ -1,6 +1,7 @@
-"""Checks on random incidents that a harmless edit never hides a regression from `test`.
+"""Checks on random incidents that a harmless edit never hides a regression from `test`, and that the standard faults
+never stop one.
 
-usage: gate_edits.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LIBRARY]
+usage: gate_edits.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LIBRARY [LAW...]]
 Each incident gets a baseline, and then a doubled timeout: Raft's election timeout, or Kafka's session timeout.
 With LIBRARY, a build of examples/own-raft/minimal.c, some incidents run on that library."""
 import json
@@ -10,11 +11,11 @@ import sys
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from commands import exit_status
-from incident_edits import with_scaled_timeout
+from commands import exit_status, json_output
+from incident_edits import raft_seed, small_incident, with_raft, with_scaled_timeout
 from laws.case import Case, require
 from laws.runner import law, main
-from scenario_facts import Json, ms, parse_ms
+from scenario_facts import Json, has_topics, ms, parse_ms
 
 SEEDS = "1..12"  # The sign test needs 10.
 UNSAFE = 3
@@ -69,6 +70,45 @@ def harmless_edit_hides_no_regression(case: Case) -> Iterator[str]:
         got = case.last_status
         if got != 1 and not (got == UNSAFE and names_unsafe_seed(case, output, moved)):
             yield f"after the edit '{name}', test exits with {got}"
+
+
+def results_under_standard_faults(case: Case, scenario: Json) -> list[tuple[str, str]]:
+    """Returns what `test` says about each changed cluster. The list is empty if it compared none."""
+    tested = json_output(case, "test", case.save("s", scenario))
+    return [(change["result"], change["reason"]) for change in tested.get("standard_faults") or []]
+
+
+def save_baseline_of_real_system(case: Case, seed: int) -> Json:
+    """Returns the seed's incident with the preset of a real system, because only those meet the standard faults."""
+    scenario = small_incident(seed) | {"sweep": {"seeds": SEEDS}}
+    if not has_topics(scenario):
+        scenario = with_raft(scenario, {"preset": "etcd-3.6"})
+    require(exit_status(case, "baseline", "save", case.save("s", scenario)) == 0)
+    return scenario
+
+
+@law("Raft", "Kafka")
+def harmless_edit_changes_no_cluster(case: Case) -> Iterator[str]:
+    """A harmless edit alone is no change of the cluster, so the standard faults cannot stop it.
+    A longer duration alone is left out: `test` then asks for a new baseline."""
+    scenario = save_baseline_of_real_system(case, case.seed)
+    case.count("edited", scenario)
+    for name in case.chance.sample([name for name in EDITS if name != "longer duration"], 2):
+        if results := results_under_standard_faults(case, EDITS[name](scenario)):
+            yield f"after the edit '{name}', the standard faults give {results}"
+
+
+@law("worse")
+def harmless_edit_hides_no_worse_cluster(case: Case) -> Iterator[str]:
+    """The standard faults judge a doubled timeout alike with and without all harmless edits in the same commit.
+    Each comparison takes seconds, and a minute with topics, so this tries only Raft."""
+    edited = slower = with_scaled_timeout(save_baseline_of_real_system(case, raft_seed(case.seed)), 2)
+    for edit in reversed(EDITS.values()):  # The units change after the duration is read.
+        edited = edit(edited)
+    before, after = (results_under_standard_faults(case, scenario) for scenario in (slower, edited))
+    case.counts.update(result for result, _ in before)
+    if after != before:
+        yield f"the standard faults give {before}, but {after} after the edits"
 
 
 if __name__ == "__main__":
