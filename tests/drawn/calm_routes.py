@@ -123,7 +123,8 @@ def means_differ(fast: list[float], slow: list[float]) -> bool:
 
 def sweep_both_paths(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, tuple[list[float], list[float]]]:
     """Returns each metric's values on the fast path and on the slow path."""
-    fast, slow = (sweep_metric_values(program, file, runs, flags + path) for path in ([], FORCE_SLOW_PATH))
+    fast = sweep_metric_values(program, file, runs, flags)
+    slow = sweep_metric_values(program, file, runs, flags + FORCE_SLOW_PATH)
     return {metric: (fast[metric], slow[metric]) for metric in METRICS}
 
 

@@ -100,15 +100,17 @@ def harmless_edit_changes_no_cluster(case: Case) -> Iterator[str]:
 
 @law("worse")
 def harmless_edit_hides_no_worse_cluster(case: Case) -> Iterator[str]:
-    """The standard faults judge a doubled timeout alike with and without all harmless edits in the same commit.
+    """If the standard faults find a doubled timeout worse, they say the same with all harmless edits in that commit.
     Each comparison takes seconds, and a minute with topics, so this tries only Raft."""
-    edited = slower = with_scaled_timeout(save_baseline_of_real_system(case, raft_seed(case.seed)), 2)
+    edited = with_scaled_timeout(save_baseline_of_real_system(case, raft_seed(case.seed)), 2)
+    before = results_under_standard_faults(case, edited)
+    require([result for result, _ in before] == ["worse"])
+    case.counts.update(["worse"])
     for edit in reversed(EDITS.values()):  # The units change after the duration is read.
         edited = edit(edited)
-    before, after = (results_under_standard_faults(case, scenario) for scenario in (slower, edited))
-    case.counts.update(result for result, _ in before)
-    if after != before:
-        yield f"the standard faults give {before}, but {after} after the edits"
+    after = results_under_standard_faults(case, edited)
+    if after != before or case.last_status != 1:
+        yield f"after the edits, test exits with {case.last_status}, and the standard faults give {after}, not {before}"
 
 
 if __name__ == "__main__":
