@@ -106,9 +106,8 @@ static uint32_t partition_of_client(const struct run *run, struct run_part part)
     return 1 + partition;
 }
 
-struct run_part part_to_explain(const struct run *run)
+static struct run_part part_of_subject(const struct run *run, struct subject subject)
 {
-    const struct subject subject = subject_to_explain(run);
     struct run_part part = subject.part;
     if (subject.kind == SUBJECT_RULE) {
         const struct run_part loss = largest_loss_part(run->measures, part.time);
@@ -123,6 +122,25 @@ struct run_part part_to_explain(const struct run *run)
         client_uses_topic(&run->scenario->clients[part.client - 1]))
         part.partition = partition_of_client(run, part);
     return part;
+}
+
+struct run_part part_to_explain(const struct run *run)
+{
+    return part_of_subject(run, subject_to_explain(run));
+}
+
+struct run_part part_hidden_by_lost_data(const struct run *run)
+{
+    if (!harms_have(subject_to_explain(run).harms, HARM_data_lost))
+        return (struct run_part){0};
+    const struct subject missed = first_missed_limit(run);
+    if (!missed.part.kind)
+        return (struct run_part){0};
+    const struct run_part loss = part_to_explain(run), part = part_of_subject(run, missed);
+    bool is_shown = part.partition == loss.partition && part.time.from_ns <= loss.time.to_ns &&
+                    loss.time.from_ns <= part.time.to_ns;
+    bool is_loss = metric_list_contains(harm_at(HARM_data_lost)->counts_in, missed.check->metric);
+    return is_shown || is_loss ? (struct run_part){0} : part;
 }
 
 struct interval period_to_explain(const struct run *run, struct run_part part)

@@ -16,6 +16,9 @@ struct subject subject_to_explain(const struct run *run);
  * no time, and the run so far for a broken rule. Without a subject it is the longest outage, or the
  * whole run if there is none. A part that concerns topics always names a partition. */
 struct run_part part_to_explain(const struct run *run);
+/* If lost data is the subject, returns the part in which the run missed a limit, such as a client's
+ * wait. Returns {0} if there is none, or if it is the part with the loss. */
+struct run_part part_hidden_by_lost_data(const struct run *run);
 /* Returns the part's time. If the subject is a total or a count, widens it to all that adds to
  * that.
  */

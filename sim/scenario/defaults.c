@@ -4,6 +4,8 @@
 
 #include "sim/base/object.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/preset.h"
+#include "sim/scenario/system_rows.h"
 
 static void add_unless_set(struct unset_keys *keys, const cJSON *value, struct unset_key key)
 {
@@ -50,6 +52,16 @@ static void add_link_keys(struct unset_keys *keys, const cJSON *links)
     }
 }
 
+static void add_preset_keys(struct unset_keys *keys, const cJSON *raft)
+{
+    const char *name = cJSON_GetStringValue(json_member(raft, "preset"));
+    const struct preset *preset = name ? preset_find(name) : NULL;
+    if (preset && system_preset_options(preset->name).host.blocking_sends)
+        add_unless_set(
+            keys, json_member(raft, "blocking_sends"),
+            (struct unset_key){DEFAULT_BLOCKING_SENDS, .path = "cluster.raft.blocking_sends"});
+}
+
 struct unset_keys find_unset_keys(const cJSON *plan)
 {
     struct unset_keys keys = {0};
@@ -59,6 +71,7 @@ struct unset_keys find_unset_keys(const cJSON *plan)
     add_unless_set(&keys, json_member(json_member(network, "connections"), "like"),
                    (struct unset_key){DEFAULT_CONNECTIONS, .path = "network.connections.like"});
     add_link_keys(&keys, json_member(network, "links"));
+    add_preset_keys(&keys, json_member(json_member(plan, "cluster"), "raft"));
     if (cJSON_GetArraySize(json_member(plan, "topics")) > 0)
         add_unless_set(&keys, json_member(json_member(plan, "elector"), "rules"),
                        (struct unset_key){DEFAULT_ELECTOR, .path = "elector.rules"});
@@ -81,6 +94,8 @@ static const char *value_taken(const struct scenario *scenario, const struct uns
         return "true";
     case DEFAULT_ELECTOR:
         return scenario->elector->name;
+    case DEFAULT_BLOCKING_SENDS:
+        return scenario->nodes[1].host.blocking_sends ? "true" : "false";
     case DEFAULT_KEEPALIVE:
         return str("%s", duration_write(scenario->clients[key->position].keepalive_ns).text);
     case DEFAULT_WRITE_ASK:

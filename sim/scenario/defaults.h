@@ -1,6 +1,6 @@
 /* The defaults that decide which cluster is simulated: the transport and its connections, the
- * directions of a link with "rtt", the elector, whom each client asks, and its keepalive. Another
- * release may choose others, so stored files record them. */
+ * directions of a link with "rtt", the elector, whom each client asks, its keepalive, and whether
+ * sends block. Another release may choose others, so stored files record them. */
 #ifndef SIM_SCENARIO_DEFAULTS_H
 #define SIM_SCENARIO_DEFAULTS_H
 
@@ -16,6 +16,7 @@ enum default_kind {
     DEFAULT_WRITE_ASK,
     DEFAULT_READ_ASK,
     DEFAULT_KEEPALIVE,
+    DEFAULT_BLOCKING_SENDS,
 };
 
 /* The value of "ask" for the preset's usual client. A scenario cannot name it. */

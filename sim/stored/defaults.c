@@ -63,6 +63,7 @@ static const char *default_of_release(const char *version, const cJSON *plan,
     case DEFAULT_CONNECTIONS:
         return had_plain_connections(plan) ? "plain" : NULL;
     case DEFAULT_LINK_BOTH:
+    case DEFAULT_BLOCKING_SENDS:
         return "false";
     case DEFAULT_ELECTOR:
         return has_kafka_preset(cluster) && !release_is_before(version, 0, 5) ? "kraft" : "fixed";

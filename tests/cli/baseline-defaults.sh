@@ -68,6 +68,13 @@ tells "a link that had one direction is named" 'set network.links[0].both to fal
 check link.json --set 'network.links[0].both=false' --format json >out
 holds "  and setting that gives the saved results" json_has '.checks[0] | .same_runs and .changed_defaults == null'
 
+plan sender '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "chronik-2.2.3"}},
+  "timeline": [{"at": "10s", "do": "pause", "node": "follower", "for": "3s"}], "sweep": {"seeds": "1..3"}}'
+save_with_default sender cluster.raft.blocking_sends false
+check sender.json --set cluster.raft.blocking_sends=false --format json >out
+holds "turning a preset's blocking sends off again gives the saved results, and is no gain" \
+    json_has '.checks[0] | .same_runs and .change == "same"'
+
 save_with_default crash network.transport tcp --backend ./minimal.so
 expect "an untouched library passes" 0 check crash.json --backend ./minimal.so --format json
 holds "  with the same warning" json_has ".checks[0].changed_defaults == $changed"

@@ -52,6 +52,17 @@ kafka '"replication_factor": 3' '"clients": [{"produce": {"topic": "t", "every":
 explain
 tells "lost data is the subject whatever decided the verdict" "FAIL failover_ms" "This explanation is about the lost data" "log lacked"
 
+kafka '"replication_factor": 2' '"clients": [{"produce": {"topic": "t", "every": "250ms", "acks": "1"}}], "objectives": {"client.wait_ms": "<= 14s"},
+    "timeline": [{"at": "5s", "do": "isolate", "node": "partition-leader:t/0", "for": "13s"},
+        {"at": "25s", "do": "crash", "node": ["b1", "b2", "b3"], "for": "16s"}]'
+explain
+tells "a wait that missed its limit long after the loss has a timeline too" "log lacked" "TIMELINE OF t/0, WHERE THE LIMIT WAS MISSED"
+
+raft '"objectives": {"failover_ms": "<= 4s"}, "timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "8s"}, {"at": "5s", "do": "crash", "node": "follower", "for": "8s"}]'
+explain -v
+holds "two crashes on one line have rows with different labels" \
+    test "$(grep -o 'Without the crash (line 1, column [0-9]*)' "$folder/out" | sort -u | wc -l)" -eq 2
+
 kafka '"replication_factor": 2, "min_insync_replicas": 2' '"clients": ['"$producer"'],
     "timeline": [{"at": "10s", "do": "cut", "from": "b1", "to": "b2", "both": true}]'
 explain

@@ -41,6 +41,10 @@ done <<'END'
 2|tikv|a.yaml|  in the operator's resource|kind: TidbCluster\nmetadata: {name: a}\nspec:\n  tikv: {replicas: 5}\n  pd:\n    replicas: 3\n    config: |\n      [replication]\n      max-replicas = 2
 2|tikv|a.sh|  and in a command|pd-ctl config set max-replicas 2
 3|tikv|a.yaml|an autoscaler's maxReplicas does not|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: HorizontalPodAutoscaler\nmetadata: {name: b}\nspec: {maxReplicas: 2}
+3|tikv|a.yaml|  nor another container's flag|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: scaler, args: [--max-replicas=1]}]}
+3|tikv|a.yaml|  or variable|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: scaler, env: [{name: MAX_REPLICAS, value: "1"}]}]}
+2|tikv|a.yaml|a job's pd-ctl still counts|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: tools, command: [pd-ctl, config, set, max-replicas, "2"]}]}
+1|kudu|a.yaml|so does the flag of a file's only container|kind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: db, args: [--default_num_replicas=1]}]}
 3|pd|a.toml|max-replicas does not set PD's own voters|initial-cluster = "a=http://a:1,b=http://b:1,c=http://c:1"\n[replication]\nmax-replicas = 1
 1|redpanda|a.yaml|Redpanda's default for topics sets its voters|statefulset: {replicas: 3}\nconfig: {cluster: {default_topic_replications: 1}}
 1|redpanda|a.sh|  as does a topic|rpk cluster config set default_topic_replications 3\nrpk topic create a -p 6 -r 1

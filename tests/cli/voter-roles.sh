@@ -13,6 +13,7 @@ members hidden ', priority: 0.5' ', priority: 0, hidden: true'
 crash() { "$program" test --only crash --runs 2 --jobs 1 --preset "$1" --settings "$folder/$2"; }
 
 expect "one crash stops the writes of two members with an arbiter" 1 crash mongodb arbiter.js
+holds "  which is not called a missing leader" eval 'says "could not commit writes" && lacks "working leader"'
 tells "  and the arbiter is listed as read" "n3 is an arbiter (arbiterOnly, line 4)"
 expect "so it does if no other member may lead" 1 crash mongodb no-successor.js
 tells "  and both roles are listed" "n2 never leads, n3 is an arbiter"

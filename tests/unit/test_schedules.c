@@ -32,6 +32,20 @@ TEST(a_fault_that_begins_after_the_heal_raises_no_alarm)
     scenario_close(&scenario);
 }
 
+TEST(records_on_brokers_that_a_fault_after_the_heal_keeps_down_raise_no_alarm)
+{
+    struct scenario scenario;
+    struct error error;
+    struct run *run = run_new();
+    ck_assert(
+        scenario_read(&scenario, "tests/cli/schedules/crashes-after-heal.json", NULL, &error));
+    run_execute(run, &scenario, 1, &(struct run_options){0});
+    ck_assert(harms_have(run->account.harms, HARM_data_lost));
+    ck_assert_uint_eq(harms_not_explained_by_faults(run), 0);
+    run_free(run);
+    scenario_close(&scenario);
+}
+
 TEST(a_follower_whose_hung_disk_blocks_its_snapshot_raises_no_alarm)
 {
     struct scenario scenario;

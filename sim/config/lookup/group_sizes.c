@@ -34,11 +34,29 @@ static bool is_sql_comment(const struct outline_walk *walk, uint32_t line)
     return false;
 }
 
+/* Returns true for a flag or variable of a container that runs something else. A container of any
+ * name may run the system, unless the file has the system elsewhere. */
+static bool is_for_other_container(const struct outline_walk *walk, const struct clue *clue)
+{
+    const struct occurrence *key = &clue->occurrence;
+    const struct config_scope *container =
+        scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_PROGRAM);
+    if (!container || (key->form != FORM_FLAG && key->form != FORM_VARIABLE) ||
+        container->holds_ours || container->server == SERVER ||
+        (clue->key->within && has_word(container->name, clue->key->within)))
+        return false;
+    const struct config_scope *outer = &walk->scopes.items[container->parent];
+    while (!outer->holds_ours && outer != walk->scopes.items)
+        outer = &walk->scopes.items[outer->parent];
+    /* A section or object that is named after the system may start it from any image. */
+    return outer->holds_ours && (outer->has_our_program || outer == walk->scopes.items);
+}
+
 bool sets_group_size(const struct outline_walk *walk, const struct clue *clue)
 {
     const struct occurrence *key = &clue->occurrence;
     const struct config_scope *scope = &walk->scopes.items[key->scope];
-    if (!is_setting_in_effect(walk, clue->key, key->scope) ||
+    if (!is_setting_in_effect(walk, clue->key, key->scope) || is_for_other_container(walk, clue) ||
         (key->form == FORM_PAIR && is_sql_comment(walk, key->line)))
         return false;
     /* YugabyteDB ignores the replication factor of a keyspace, which also has a class. */

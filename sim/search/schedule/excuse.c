@@ -1,6 +1,7 @@
 #include "sim/search/schedule/excuse.h"
 
 #include "sim/cluster/faults.h"
+#include "sim/observe/harms/lost_writes.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/verdict.h"
@@ -130,6 +131,10 @@ uint32_t harms_not_explained_by_faults(const struct run *run)
         harms_have(harms, HARM_no_leader) && is_leaderless_after_reconfig(run->cluster);
     if (broker_stays_broken(run->cluster) && !run_stuck_partition(run))
         harms &= ~(HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
+    /* Kafka's records are intact on brokers that a late fault keeps down. */
+    if (harms_have(harms, HARM_data_lost) && is_leaderless_after_late_fault(run->cluster) &&
+        lost_writes_are_all_offline(lost_writes_of_run(run->measures)))
+        harms &= ~HARM_BIT(data_lost);
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (harms_have(harms, id) &&
             ((leaderless && harm_ends_with_its_fault(run->cluster, id)) ||

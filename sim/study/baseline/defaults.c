@@ -41,6 +41,8 @@ static bool is_set_in(const cJSON *plan, const struct unset_key *key, const uint
     }
     if (key->kind == DEFAULT_ELECTOR)
         return json_member(json_member(plan, "elector"), "rules");
+    if (key->kind == DEFAULT_BLOCKING_SENDS)
+        return json_member(json_member(json_member(plan, "cluster"), "raft"), "blocking_sends");
     if (partners[key->position] == NO_PARTNER)
         return false;
     const cJSON *client =

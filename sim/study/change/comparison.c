@@ -69,13 +69,50 @@ static struct confidence stretched(struct confidence bounds, double centre, doub
                                centre + factor * (bounds.high - centre)};
 }
 
-/* The tolerance is a share of the smaller value, so that A and B can be swapped. A paired
- * difference is measured against the medians. */
+/* Returns the longer election timeout of the two sides, or that of their partitions' electors. */
+static double longer_timeout_ms(const struct comparison *c, bool of_partitions)
+{
+    uint64_t longer_ns = 0;
+    for (int which = 0; which < 2; which++) {
+        const struct scenario *plan = c->runs->sides[c->sides[which]].plan;
+        if (plan)
+            longer_ns = max_u64(longer_ns, of_partitions ? plan->elector_options.timeout_ns
+                                                         : shortest_election_ns(plan));
+    }
+    return value_ms(longer_ns).number;
+}
+
+double compare_wait_for_quorum_ms(const struct comparison *c)
+{
+    double least_ms = INFINITY, timeout_ms = longer_timeout_ms(c, false);
+    const uint32_t metric = c->phases[PHASE_NO_QUORUM];
+    const uint64_t end = c->runs->first + runs_reached(c->runs);
+    for (uint64_t seed = c->runs->first; c->has_phases && seed < end; seed++)
+        for (int which = 0; which < 2 && runs_has(c->runs, seed); which++)
+            for (uint32_t row = runs_rows(c->runs, c->sides[which], metric, seed); row-- > 0;) {
+                least_ms = fmin(least_ms, runs_value(c->runs, c->sides[which], metric, seed, row));
+                if (least_ms <= timeout_ms)
+                    return 0;
+            }
+    return isfinite(least_ms) ? least_ms : 0;
+}
+
+/* Returns the value of which the tolerance is a share. It is the smaller one, so that A and B can
+ * be swapped. The scenario decides how long a quorum is missing, and a share of that time would
+ * hide a slower election. At least an election timeout remains, as in an ordinary failover. */
+static double base_of_tolerance(const struct comparison *c, const struct change *change)
+{
+    double smaller = fmin(fabs(change->a.number), fabs(change->b.number));
+    return fmin(smaller,
+                fmax(smaller - compare_wait_for_quorum_ms(c), longer_timeout_ms(c, false)));
+}
+
+/* A paired difference is measured against the medians. */
 static double tolerated_gap(const struct comparison *c, const struct change *change)
 {
     const struct change *base = change->a.known ? change : &c->changes[CHANGE_P50];
     double share = fmax(c->tolerance.share, c->tolerance.least_share);
-    double smaller = fmin(fabs(base->a.number), fabs(base->b.number));
+    double smaller = base_of_tolerance(c, base);
     return fmax(isfinite(smaller) ? share * smaller : 0, c->tolerance.least_ms);
 }
 
@@ -312,8 +349,7 @@ static double seeds_to_settle(const struct comparison *c, const struct change *c
 {
     enum { TIMES_AT_MOST = 100 };
     double seeds = (double)c->seeds;
-    double smaller = fmin(fabs(change->a.number), fabs(change->b.number));
-    double margin = fmax(compare_margin(c) * smaller, c->tolerance.least_ms);
+    double margin = fmax(compare_margin(c) * base_of_tolerance(c, change), c->tolerance.least_ms);
     if (!change->bounded)
         return fmax(2 * seeds, 2 * BOOTSTRAP_CLUSTERS_LEAST);
     const struct confidence bounds = stretched(change->paired, change->gap.number, TAIL_95,
@@ -432,20 +468,6 @@ static void judge_outages(struct comparison *c)
     compare_close(&outages);
 }
 
-/* To weigh term churn against times: a needless election costs about an election timeout. For a
- * partition, that is the timeout of its elector. */
-static double churn_ms(const struct comparison *c, bool of_partitions)
-{
-    uint64_t longer_ns = 0;
-    for (int which = 0; which < 2; which++) {
-        const struct scenario *plan = c->runs->sides[c->sides[which]].plan;
-        if (plan)
-            longer_ns = max_u64(longer_ns, of_partitions ? plan->elector_options.timeout_ns
-                                                         : shortest_election_ns(plan));
-    }
-    return value_ms(longer_ns).number;
-}
-
 static void judge_rates(struct comparison *c)
 {
     for (int i = 0; i < RATES; i++) {
@@ -454,8 +476,9 @@ static void judge_rates(struct comparison *c)
                       !rate_is_tolerated(c, i, c->tolerance.share);
         c->rates[i].judged = counts ? c->rates[i].sure : RATING_SAME;
         bool of_partitions = i >= RATE_SPURIOUS && c->spurious != UINT32_MAX;
+        /* To weigh term churn against times: a needless election costs about a timeout. */
         if (is_churn && i != RATE_TERMS)
-            note_size(c, c->rates[i].judged, churn_ms(c, of_partitions));
+            note_size(c, c->rates[i].judged, longer_timeout_ms(c, of_partitions));
     }
     note_size(c, c->rates[RATE_BROKEN].sure, INFINITY);
     note_size(c, c->rates[RATE_UNENDED].sure, INFINITY);

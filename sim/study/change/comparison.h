@@ -170,6 +170,9 @@ enum rating rating_of_move(const struct comparison *comparison, bool rises);
 
 /* The share by which typical values may change in a comparison whose verdict is SAME. */
 double compare_margin(const struct comparison *comparison);
+/* Returns the time for which every compared failover lacked a quorum, or 0 if that is no longer
+ * than an election timeout. The margin is a share of the rest. */
+double compare_wait_for_quorum_ms(const struct comparison *comparison);
 void compare_rates(struct comparison *comparison);
 void compare_changes(struct comparison *comparison);
 /* Compares the time in outages, which has a value in every run, on the same two sides. False: the

@@ -178,13 +178,21 @@ static bool is_identical(const struct comparison *c)
            runs_are_identical(c->runs, c->sides[0], c->sides[1]);
 }
 
+/* Returns the margin as a share, such as "5 %". `of_outages`: it is about the total downtime. */
+static const char *margin_share_text(const struct comparison *c, bool of_outages)
+{
+    return str("%s %%%s", str_number(100 * compare_margin(c), 2),
+               IF(!of_outages && compare_wait_for_quorum_ms(c) > 0,
+                  ", not counting the time without a quorum"));
+}
+
 /* Returns the largest change that counts as none, such as "5 %" or "100 ms". */
 static const char *margin_text(const struct comparison *c, const struct change *shown)
 {
     double share = compare_margin(c);
     if (!c->unsettled_outages && shown->a.known && c->tolerance.least_ms > share * shown->a.number)
         return str_span_ms(c->tolerance.least_ms);
-    return str("%s %%", str_number(100 * share, 2));
+    return margin_share_text(c, c->unsettled_outages);
 }
 
 /* Both values, and what the runs rule out. */
@@ -421,7 +429,7 @@ const char *change_tolerance_text(const struct change_verdict *verdict)
     bool exceeds = c->by_outages;
     for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++)
         exceeds |= c->changes[row].judged == RATING_WORSE;
-    return IF(exceeds, "The tolerance is %s %%.", str_number(100 * compare_margin(c), 2));
+    return IF(exceeds, "The tolerance is %s.", margin_share_text(c, c->by_outages));
 }
 
 const char *change_finding_text(const struct change_verdict *verdict, const struct comparison *c)

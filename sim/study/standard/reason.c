@@ -66,6 +66,13 @@ static void check_start_without_fault(struct standard_row *row)
         why);
 }
 
+/* An arbiter's vote can elect a leader that cannot commit, so such an outage need not lack one. */
+static bool is_outage_with_arbiter(const struct standard_row *row, enum harm_id id)
+{
+    return id == HARM_long_outage && !row->scenario.layout.partition_count &&
+           raft_set_count(&row->scenario.restrictions.arbiters) > 0;
+}
+
 /* Runs row->seed again and adds sentences on what happened in that run. The rerun is needed
  * because a sweep keeps only the names of harms. The row fails if the run does not repeat. */
 static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
@@ -97,6 +104,10 @@ static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
         const struct harm_view view = harm_view_of(run->cluster, run->measures);
         words = describe_wait_for_repair(&view, &run->account.signs[id]);
     }
+    if (is_outage_with_arbiter(row, id) && harms_have(run->account.harms, id) &&
+        !run->account.signs[id].repeated)
+        words =
+            str("no write could be committed for %s", str_span(run->account.signs[id].length_ns));
     if (*words)
         add_to_reason(row, str("On seed %" PRIu64 ", %s.", row->seed, words));
     if (id == HARM_long_outage)
@@ -128,7 +139,9 @@ static void explain_worst_harm(struct standard_row *row, uint32_t harms)
     add_to_reason(row, str("In %s of %s, %s %s.", str_count(outcome->sweep.harms[id].unexpected),
                            str_counted(outcome->sweep.runs, "run"),
                            of_code ? "your code failed or" : "the cluster",
-                           harm_phrase_with_split(id, NULL, outcome->sweep.lost)));
+                           is_outage_with_arbiter(row, id)
+                               ? "could not commit writes for a long time"
+                               : harm_phrase_with_split(id, NULL, outcome->sweep.lost)));
     rerun_seed_and_describe(row, id);
 }
 
