@@ -42,7 +42,7 @@ done <<'END'
 2|tikv|a.sh|  and in a command|pd-ctl config set max-replicas 2
 3|tikv|a.yaml|an autoscaler's maxReplicas does not|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: HorizontalPodAutoscaler\nmetadata: {name: b}\nspec: {maxReplicas: 2}
 3|tikv|a.yaml|  nor another container's flag|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: scaler, args: [--max-replicas=1]}]}
-3|tikv|a.yaml|  or variable|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: scaler, env: [{name: MAX_REPLICAS, value: "1"}]}]}
+3|yugabytedb|a.yaml|  or variable|services:\n  a: {image: yugabytedb/yugabyte, command: [yb-master, --replication_factor=3]}\n  b: {image: metrics, environment: [REPLICATION_FACTOR=1]}
 2|tikv|a.yaml|a job's pd-ctl still counts|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: tools, command: [pd-ctl, config, set, max-replicas, "2"]}]}
 1|kudu|a.yaml|so does the flag of a file's only container|kind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: db, args: [--default_num_replicas=1]}]}
 3|pd|a.toml|max-replicas does not set PD's own voters|initial-cluster = "a=http://a:1,b=http://b:1,c=http://c:1"\n[replication]\nmax-replicas = 1
