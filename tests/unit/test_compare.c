@@ -141,7 +141,7 @@ static void put(struct runs *runs, uint32_t side, uint64_t seed, const double *t
         for (int row = 0; row < ROWS_MAX && (of_run ? row == 0 : totals[row] != 0); row++, at++)
             if (strcmp(name, "terms") == 0)
                 values->items[at] = isfinite(totals[row]) ? (terms ? terms : 1) : totals[row];
-            else if (metric == 0 || strcmp(name, "no_quorum_ms") == 0)
+            else if (metric == 0 || strcmp(name, "detect_ms") == 0)
                 values->items[at] = totals[row];
         values->starts[seed + 1] = at;
     }
@@ -195,7 +195,7 @@ TEST(episodes_are_pairs_by_their_order_within_a_seed)
     ck_assert_uint_eq(c.unended[1], 1);
     ck_assert_uint_eq(c.all.pairs, 3); /* those that ended under both */
     ck_assert_double_eq_tol(c.all.sum, -10, 1e-9);
-    ck_assert_double_eq_tol(c.all.phases[0], -10, 1e-9);
+    ck_assert_double_eq_tol(c.all.phases[PHASE_DETECT], -10, 1e-9);
     ck_assert_double_eq_tol(c.lost.sum, 10, 1e-9);
     ck_assert_double_eq_tol(c.gained.sum, -20, 1e-9);
     ck_assert(!c.changes[CHANGE_MEAN].b.known); /* an unended one has no mean */
