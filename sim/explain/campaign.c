@@ -39,16 +39,18 @@ enum request_outcome vote_request_outcome(const struct campaign *campaign,
     if (heard && ballot->granted)
         return campaign->ended && ballot->heard_ns > campaign->ended_ns ? ANSWER_LATE
                                                                         : ANSWER_GRANTED;
-    /* A request that arrives late finds a higher term, which is not why the vote was missing. */
-    bool late = campaign->ended && ballot->arrived_ns > campaign->ended_ns;
-    if (ballot->refused && late && ballot->note == RAFT_NOTE_REFUSED_STALE)
+    /* What a voter does with a request after the campaign is not why its vote was missing. */
+    bool arrived = ballot->arrived_ns != NONE_NS ||
+                   (ballot->refused && ballot->note == RAFT_NOTE_REFUSED_STALE);
+    bool late = arrived && campaign->ended && ballot->arrived_ns > campaign->ended_ns;
+    if (late && (ballot->refused || !ballot->granted || ballot->answer_lost))
         return ballot->held ? ANSWER_HELD : ANSWER_ASKED_LATE;
     if (ballot->refused)
         return of_refusal(ballot);
     if (heard && ballot->arrived_ns != NONE_NS)
         return ANSWER_REFUSED;
     if (ballot->answer_lost && ballot->granted && !ballot->held)
-        return late ? ANSWER_ASKED_LATE : ANSWER_REPLY_LOST;
+        return ANSWER_REPLY_LOST;
     /* A connection may hold a request until its receiver goes down, long after the campaign. */
     if (ballot->lost == 1 + LOSS_DOWN && campaign->ended && ballot->lost_ns > campaign->ended_ns)
         return ANSWER_TRAVELS;

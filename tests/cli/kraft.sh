@@ -11,6 +11,10 @@ holds "explain names the epoch" says_like 'votes in epoch 3, and won'
 holds "explain speaks of neither terms nor heartbeats" lacks -E '\<(terms|term [^c]|heartbeats?\>)' # "term churn" is a harm's name
 holds "explain advises nothing that KRaft lacks" lacks -E 'check_quorum|async_storage'
 
+"$program" explain scenarios/figures/kafka-controllers.json --runs 1 >"$folder/out"
+holds "a vote that a paused node casts after it resumes is no reason for an earlier campaign" \
+    says_like 'n1 asked for votes in epoch 2, and got only 1 of 3. n2 had already voted for itself. n3 was unresponsive'
+
 run_on_scenario run --set 'cluster.raft.election_timeout=["4s", "4s"]'
 holds "check quorum follows the fetch timeout" says_like 'fetch timeout 4 s, election 1-2 s, quorum timeout 6 s'
 holds "another fetch timeout keeps KRaft's quorum" lacks 'standard Raft core'

@@ -545,11 +545,14 @@ def got_votes(ctx, voters):
                                                                reject=False)}
 
 
+def campaign_ended_ns(ctx):
+    return Ballots(ctx.facts, ctx.campaign).last["at_ns"]
+
+
 def vote_refusals(ctx, voter, *reasons):
-    """Returns the trace events in which the voter refused the candidate for one of the reasons, since the campaign
-    began."""
-    return [one for one in ctx.facts.find("refused", ctx.campaign["at_ns"], node=voter, candidate=ctx.node,
-                                          prevote=ctx.campaign["prevote"]) if one["why"] in reasons]
+    """Returns the trace events in which the voter refused the candidate for one of the reasons, during the campaign."""
+    return [one for one in ctx.facts.find("refused", ctx.campaign["at_ns"], campaign_ended_ns(ctx), node=voter,
+                                          candidate=ctx.node, prevote=ctx.campaign["prevote"]) if one["why"] in reasons]
 
 
 @checks_sentence("^{ns} had a newer log")
@@ -564,7 +567,7 @@ def voter_log_is_newer(_ctx, index, term, own_index, own_term):
 
 @checks_sentence(r"^{ns} had already voted for {w}\.")
 def had_voted(ctx, voters, whom):
-    return all(ctx.facts.find("voted", node=voter, term=ctx.campaign["term"],
+    return all(ctx.facts.find("voted", 0, campaign_ended_ns(ctx), node=voter, term=ctx.campaign["term"],
                               **{"for": voter if whom == "itself" else whom}) for voter in voters)
 
 
@@ -616,7 +619,9 @@ def granted_vote(ctx, voters):
 
 @checks_sentence("^{ns} got the request too late")
 def got_request_too_late(ctx, voters):
-    return all(vote_refusals(ctx, voter, "term older") for voter in voters)
+    return all(any(one["at_ns"] > campaign_ended_ns(ctx)
+                   for one in campaign_messages(ctx, "delivered", "vote", node=voter, **{"from": ctx.node}))
+               for voter in voters)
 
 
 @checks_sentence("^{ns} rejected the request")
