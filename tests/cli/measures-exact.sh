@@ -10,3 +10,7 @@ holds "a majority whose votes come too late is no split vote" \
 holds "candidates that share the votes are a split vote" json_has '.metrics.split_votes > 0'
 "$program" run scenarios/figures/kafka-controllers.json --format json >"$folder/out"
 holds "a resumed node's vote in an old term leaves that term a split vote" json_has '.metrics.split_votes == 1'
+"$program" run scenarios/figures/kafka-controllers.json --format json --set 'cluster.raft.candidate_timeout=["1s", "1001ms"]' \
+    --set 'timeline[0].at=20s' --seed 8 >"$folder/out"
+holds "a node that resumes before any leader is elected does not undo the split votes that it missed" \
+    json_has '.metrics["failover.split_votes"].max == 3'
