@@ -27,6 +27,10 @@ CONTROLLER_LOST: dict[str, dict[str, Action]] = {
     "killed": {"killed": {"do": "crash", "for": "8s"}},
     "stopped": {"stopped": {"do": "stop", "for": "5s"}},
 }
+# The real clusters suffered one fault after another, about 20 s apart, so the measured fault follows these. Earlier
+# failovers decide which controllers are still connected, and with that how often Kafka 4.3 splits a vote.
+EARLIER_FAULTS: list[Action] = [{"do": action, "for": "10s"} for action in ("pause", "isolate", "pause")]
+FAULT_PERIOD_MS = 20000
 # Maps each real fault to the action that simulates it. Without "for", the action lasts the real fault's median length.
 PARTITION_FAULTS: dict[str, Action] = {
     "killed": {"do": "crash", "node": "b1"},
@@ -90,23 +94,25 @@ def scenario_settings(version: str, *actions: Action) -> dict[str, str]:
     return {"cluster.raft.preset": f"kraft-{version}", "timeline": json.dumps(actions)}
 
 
-def random_start(seconds: int) -> Action:
+def random_start(seconds: int, from_ms: int = FAULTS_FROM_MS) -> Action:
     """Returns an "at" key that starts a fault at a random time within a window of `seconds`. Different seeds then hit
     the periodic timers at different phases."""
-    return {"at": {"uniform": [f"{FAULTS_FROM_MS}ms", f"{FAULTS_FROM_MS + 1000 * seconds}ms"]}}
+    return {"at": {"uniform": [f"{from_ms}ms", f"{from_ms + 1000 * seconds}ms"]}}
 
 
 def compare_controller_failover(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
     """Simulates losing the active controller to the faults in CONTROLLER_LOST[row]. Yields comparisons with real Kafka:
     the median time until a new controller is elected, and for "silent" also its p90 and the share of split votes."""
     samples = read_real_samples("controllers", version, *CONTROLLER_LOST[row])
+    last_ms = FAULTS_FROM_MS + FAULT_PERIOD_MS * len(EARLIER_FAULTS)
     sql = ("SELECT elected_ms, lost.split_votes FROM run LEFT JOIN (SELECT seed, min(number), elected_ms, split_votes "
-           f"FROM episode WHERE at_ms >= {FAULTS_FROM_MS} GROUP BY seed) AS lost USING (seed)")
+           f"FROM episode WHERE at_ms >= {last_ms} GROUP BY seed) AS lost USING (seed)")
     runs = []
     for fault in sorted({sample["fault"] for sample in samples}):
-        action = {**random_start(2), "node": "leader", **CONTROLLER_LOST[row][fault]}
+        actions = [{**random_start(2, FAULTS_FROM_MS + FAULT_PERIOD_MS * i), "node": "leader", **action}
+                   for i, action in enumerate([*EARLIER_FAULTS, CONTROLLER_LOST[row][fault]])]
         runs += sweep("kafka-controllers", CONTROLLER_SEEDS,
-                      {**scenario_settings(version, action), "duration": "32s"}, sql)
+                      {**scenario_settings(version, *actions), "duration": f"{last_ms + 12000}ms"}, sql)
     theirs, ours = sorted_times([sample["elected_ms"]
                                  for sample in samples]), sorted_times([elected for elected, _ in runs])
     yield compare_times(f"{version} {row}: elected", theirs, ours)
