@@ -54,7 +54,7 @@ static const struct {
     {"disk-stall", "fsync-stall disk-hang"},
     {"clock-drift", "drift"},
     {"campaign", "start-election hup"},
-    {"transfer", "transfer-leader transfer-leadership leader-transfer"},
+    {"transfer", "transfer-leader transfer-leadership leader-transfer move-leader"},
     {"add-node", "join add-member add-voter add-learner add-server promote"},
     {"remove-node", "leave remove-member remove-voter remove-server decommission"},
     {"heal", "heal-all heal-network heal-partition stop-partition"},

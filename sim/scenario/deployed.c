@@ -1171,14 +1171,39 @@ static bool apply_assignments(struct json *json, struct assignments all, struct 
     return ok;
 }
 
+/* Returns true if the settings file gives a value to the assignment's setting. */
+static bool is_given_in_file(const struct deployed_file *filed, const struct assignment *assignment,
+                             const char *preset)
+{
+    if (assignment->broker) {
+        for (uint32_t i = 0; i < filed->shape.applied_count; i++)
+            if (strcmp(filed->shape.applied[i].key, assignment->broker->key) == 0)
+                return true;
+        return false;
+    }
+    if (assignment->position == system_setting_count())
+        return false;
+    const struct setting *own = resolve_setting_alias(setting_at(assignment->position), preset);
+    for (size_t i = 0; i < system_setting_count(); i++)
+        if (filed->values[i].given && resolve_setting_alias(setting_at(i), preset) == own)
+            return true;
+    return false;
+}
+
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
-                                    struct error *error)
+                                    struct deployed_file *filed, struct error *error)
 {
     struct assignments all = {allocate(count, sizeof *all.items), count, .own_count = 0};
+    struct strs hidden = {0};
     for (uint32_t i = 0; i < count; i++) {
         all.items[i] = parse_assignment(preset_of(json), json->settings[positions[i]]);
         all.items[i].mark.setting = positions[i] + 1;
+        if (filed && filed->summary.count &&
+            is_given_in_file(filed, &all.items[i], preset_of(json)))
+            strs_add_once(&hidden, all.items[i].name);
     }
+    if (hidden.count)
+        text_add(&filed->summary, "; --set overrides %s", strs_and(hidden));
     return apply_assignments(json, all, error);
 }
 

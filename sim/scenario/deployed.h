@@ -52,9 +52,10 @@ bool settings_file_apply_and_extract(struct json *json, const char *const *more_
 bool assigns_system_setting(const struct json *json, const char *argument);
 /* Applies --set overrides that name a real system's settings, such as election-timeout=2000.
  * `positions` are their indexes in json->settings. All other settings keep the scenario's values.
+ * The summary of `filed`, which may be NULL, names the file's settings that are overridden.
  * Returns false and sets `error` if an override is refused. */
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
-                                    struct error *error);
+                                    struct deployed_file *filed, struct error *error);
 
 /* Returns a string, number or boolean as --set would give it, and NULL for any other value. */
 const char *scalar_text(const cJSON *value);

@@ -94,9 +94,12 @@ static const struct guess guesses[] = {
      "write \"do\": \"clock-jump\" with \"by\": \"500ms\" to shift a clock, or \"do\": "
      "\"clock-drift\" with \"ppm\": 100000 to make it run 10 % fast",
      NULL},
-    {GUESS_NODE,
-     "old-leader previous-leader former-leader crashed crashed-node paused isolated previous same "
-     "last",
+    {GUESS_NODE, "old-leader previous-leader former-leader previous last",
+     "after a fault, give that fault \"id\": \"x\" and write \"same-as:x\" here, or end it with "
+     "\"for\"; after a \"transfer\", that would be the new leader, so use names: first transfer "
+     "to \"n1\", then to \"n2\", and write \"n1\" here",
+     NULL},
+    {GUESS_NODE, "crashed crashed-node paused isolated same",
      "a role is resolved when the action starts, so give the earlier fault \"id\": \"x\" and "
      "write \"same-as:x\" here; if this item only ends that fault, a \"for\" there can replace it",
      NULL},

@@ -198,6 +198,8 @@ static struct intent intent_of(const char *word, const cJSON *target)
         intend(&intent, "heal");
     } else if (repair) {
         intend(&intent, repair);
+    } else if (action_find(str("%s-node", word))) {
+        intend(&intent, action_find(str("%s-node", word))->name);
     } else if (!intent.guess) {
         for (size_t i = 0; i < action_count(); i++)
             suggest_try(&intent.suggestion, action_at(i)->name);

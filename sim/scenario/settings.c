@@ -508,7 +508,7 @@ static bool apply_under_preset(struct json *json, struct application application
         }
         if (count && (!item || meets_settings(item))) {
             ok = check_preset_is_known(json, error) && settings_file_apply(json, deployed, error) &&
-                 apply_system_setting_overrides(json, waiting, count, error);
+                 apply_system_setting_overrides(json, waiting, count, deployed, error);
             count = 0;
         }
         if (item && deployed && !replaced && setting_has_key(item, DEPLOYED_KEY) &&

@@ -164,6 +164,18 @@ static bool is_count_option(const char *key)
     return option && option->kind == FIELD_COUNT;
 }
 
+/* Beside an unknown action, reports a key that would be wrong with every action. */
+static void report_key_of_no_action(struct reader *reader, const cJSON *value, const char *word)
+{
+    struct suggestion suggestion = {.word = word};
+    for (size_t i = 0; i < action_count(); i++)
+        for (const struct field *field = action_at(i)->fields; field && field->name; field++)
+            suggest_try(&suggestion, field->name);
+    bool is_likely = suggestion.is_synonym || suggest_is_spelling(&suggestion);
+    refuse_key(reader, value, "unknown key %s%s", text_shown(value->string).text,
+               is_likely ? suggest_hint(&suggestion).text : "; no action has this key");
+}
+
 /* Reports an unknown key. Returns true if the key could also be corrected. */
 static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *object, cJSON *value,
                                        const struct keys *keys)
@@ -191,8 +203,11 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     bool setting = is_setting_name(key) && !names_unit &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&
-                        (suggestion.distance == 0 || !is_action_key(key))))
+                        (suggestion.distance == 0 || !is_action_key(key)))) {
+        if (keys_have(keys, "at") && json_member(object, "do") && !is_action_key(key))
+            report_key_of_no_action(reader, value, word);
         return note_usable(reader, value, false);
+    }
     if (is_unread_settings_file(reader, object, key))
         return note_usable(reader, value, false);
     if (yaml_key_lacks_space(key))

@@ -131,6 +131,17 @@ for links in "{$link, \"both\": false}" "{$link}, {\"from\": \"n2\", \"to\": \"n
     check "  unless its direction is intended" "$(entry 5 pause '"n2"')" '.notes == []' --set "network.links=[$links]"
 done
 
+# ---- replacing a member ----
+
+replacement="$(entry 3 crash '"n2"'), $(entry 25 remove-node '"n2"')"
+check "removing a server that autopilot has removed passes, with a note" "$replacement" \
+    '.verdict == "pass" and any(.notes[]; .text | contains("autopilot had already removed"))' --set cluster.raft.preset=consul
+check "  but a second removal is undecided" "$replacement, $(entry 27 remove-node '"n2"')" \
+    '.verdict == "undecided"' --set cluster.raft.preset=consul
+expect "adding a voter again is undecided" 6 run_timeline "$(entry 5 add-node '"n4"')"
+tells "  and the reason says how to declare a spare" "n4 was a voter from the start" "not in cluster.voters"
+holds "  instead of making the step optional" lacks optional
+
 # ---- the list of actions ----
 
 expect "a run with three actions passes" 0 run_timeline "$(entry 5 crash '"leader"' '"for": "3s"'), {\"at\": \"20s\", \"do\": \"heal\"}"

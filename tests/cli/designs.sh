@@ -60,6 +60,8 @@ fi
 # ---- the verdict ----
 
 sizes() { "$program" compare --preset etcd-3.6 --quick --jobs 1 "$@"; }
+sizes --nodes 3 --nodes 5 --only crash,full-restart >"$folder/out" 2>&1
+tells "a note says why every design is down when all nodes restart" "No cluster can write while all its nodes are down"
 expect "a design with a longer timeout is compared" 0 sizes --election-timeout 5000 --election-timeout 1000 --only crash
 tells "  the other is best, because it is no worse in any row" "election-timeout 5000 1000" "B is best"
 expect "two equal designs are compared" 0 sizes --nodes 3 --nodes 3 --only crash

@@ -11,6 +11,18 @@ holds "and no difference is reported" lacks "but the scenario"
 expect "a scenario may have other nodes" 0 "$program" run open.json --set cluster.nodes=5
 tells "its nodes win, with a note" "open: 5 nodes" "line 1), but the scenario has 5"
 
+printf 'election-timeout: 2000\n' >timers.yaml
+plan timers '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5", "settings": "timers.yaml"}}}'
+expect "--set may override a setting of the file" 0 "$program" run timers.json --set election-timeout=1500
+tells "and the settings line says so" "election-timeout = 2000 (line 1); --set overrides election-timeout"
+expect "--set may give a setting that the file lacks" 0 "$program" run timers.json --set heartbeat-interval=50
+holds "which overrides nothing" lacks "overrides"
+printf 'min.insync.replicas=1\n' >server.properties
+plan isr '{"duration": "5s", "cluster": {"nodes": 4, "controllers": 1, "raft": {"preset": "kraft-4.0", "settings": "server.properties"}},
+    "topics": [{"name": "a", "partitions": 1}]}'
+expect "--set may override a broker's setting" 0 "$program" run isr.json --set min.insync.replicas=2
+tells "and the settings line says that too" "--set overrides min.insync.replicas"
+
 printf 'controller: {replicaCount: 1, controllerOnly: true}\nbroker: {replicaCount: 4}\n' >values.yaml
 echo 'config: {default.replication.factor: 2}' >>values.yaml
 plan kafka '{"duration": "9s", "cluster": {"raft": {"preset": "kraft-4.0", "settings": "values.yaml"}},

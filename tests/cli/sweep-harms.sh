@@ -77,7 +77,7 @@ tells "leave no run live, though the controller works" \
 # ---- --strict ----
 
 expect "a strict sweep fails on a harm" 1 run_sweep power --runs 3 --strict --store "$folder/strict.db"
-tells "which names its group of runs" "A check failed in 3 runs: acknowledged data lost" "--strict --seed 1"
+tells "which names its group of runs" "Failed in 3 runs: acknowledged data lost" "--strict --seed 1"
 expect "a merge is as strict as its stores" 1 "$program" merge "$folder/strict.db"
 expect "a strict report fails too" 1 run_report "$folder/power.json" --runs 3 --strict
 refused "stored runs cannot be made strict" "--strict and --store need a scenario" report "$folder/power.db" --strict

@@ -61,7 +61,7 @@ TEST(errors_from_all_sections_are_reported_in_file_order)
                   "'for': 5}], 'cluster': {'nodes': 3, 'raft': {'pre_vot': 1}}",
                   "bound|unknown metric|before the run ends|'crash'|'n9'|unit|'pre_vote'|true");
     expect_errors(WITH_ENTRY("'time': 5, 'action': 'zzz', 'node': 'n7', 'zzz': 1"),
-                  "'at'|unit|'do'|unknown action|'n7'");
+                  "'at'|unit|'do'|unknown action|'n7'|no action has this key");
     expect_errors(THREE_NODES "'disk': 1, 'topics': [{'name': 'a', 'partitions': 0, "
                               "'replication_factor': 4}]",
                   "'fsync'|partitions|at most 3");
@@ -348,6 +348,31 @@ TEST(a_rolling_restart_is_not_sent_to_chaos)
     expect_errors(AT_4S("'do': 'rolling-restart', 'interval': '5s'"), "'each:node'|'every'?");
     expect_errors(AT_4S("'do': 'rolling-restart', 'node': 'brokers', 'interval': '5s'"),
                   "'each:node'|'each:broker'|'every'?");
+}
+
+TEST(keys_of_no_action_are_listed_beside_an_unknown_action)
+{
+    expect_errors(AT_4S("'do': 'rolling-restart', 'order': 'followers-first', 'groups': 1"),
+                  "'each:node'|'order'; no action has this key|'sides'?");
+    expect_errors(AT_4S("'do': 'zzz', 'to': 'n1', 'power': true"), "unknown action");
+}
+
+TEST(other_names_of_a_leader_transfer_suggest_transfer)
+{
+    expect_errors(AT_4S("'do': 'move-leader', 'to': 'n1'"), "'transfer'?");
+    expect_errors(AT_4S("'do': 'transfer-leader', 'to': 'n1'"), "'transfer'?");
+    expect_errors(AT_4S("'do': 'step-down'"), "'transfer'");
+}
+
+TEST(the_previous_leader_is_not_same_as_a_transfer)
+{
+    expect_errors(AT_4S("'do': 'stop', 'node': 'previous-leader'"),
+                  "after a 'transfer', that would be the new leader");
+}
+
+TEST(adding_an_unknown_node_says_how_to_declare_a_spare)
+{
+    expect_errors(AT_4S("'do': 'add', 'node': 'n9'"), "'add-node'?|and add 'voters'");
 }
 
 TEST(a_drift_in_percent_is_converted_to_ppm)

@@ -17,8 +17,23 @@ static void wake(struct world *world, struct deed *deed)
     members_ask(world, deed, next);
 }
 
+/* An operator removes a node to be sure, even where the cluster may have done so by itself. */
+static enum no_effect why_nodes_are_gone(const struct world *world, const struct deed *deed)
+{
+    enum no_effect reason = NO_EFFECT_ALREADY_LEFT;
+    for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));) {
+        if (world->state.nodes[id]->departure == DEPARTURE_OPERATOR)
+            return NO_EFFECT_NO_MEMBER;
+        if (world->state.nodes[id]->departure == DEPARTURE_DEAD)
+            reason = NO_EFFECT_REMOVED_AS_DEAD;
+    }
+    return reason;
+}
+
 static void begin(struct world *world, struct deed *deed)
 {
+    if (deed->no_effect)
+        deed->no_effect = why_nodes_are_gone(world, deed);
     deed_wake_at(world, deed, world->state.now_ns);
 }
 

@@ -152,12 +152,16 @@ static bool stops_only_consumers(const struct design_comparison *all, const stru
 static void note_hidden_rows(struct design_comparison *all)
 {
     struct strs down = {0}, unknown = {0}, reasons = {0};
+    const char *restart = NULL;
     for (const struct design_row *row = all->rows; row < rows_end(all); row++) {
         if (group_of(all, row) != GROUP_HIDDEN)
             continue;
         if (is_always_down(all, row))
             strs_add(&down, str("\"%s\"%s", row->title,
                                 IF(stops_only_consumers(all, row), " (for consumers only)")));
+        if (is_always_down(all, row) && row->exceeds_redundancy &&
+            strcmp(row->name, "full-restart") == 0)
+            restart = row->title;
         if (row->exceeds_redundancy || !any_cell_is(all, row, CELL_UNKNOWN))
             continue;
         strs_add(&unknown, str("\"%s\"", row->title));
@@ -166,6 +170,10 @@ static void note_hidden_rows(struct design_comparison *all)
                 strs_add_once(&reasons, row->cells[i].note);
     }
     strs_add(&all->notes, IF(down.count, "Every design is down under %s.", strs_and(down)));
+    strs_add(&all->notes, IF(restart,
+                             "No cluster can write while all its nodes are down, so \"%s\" only "
+                             "tests for lost data.",
+                             restart));
     strs_add(&all->notes, IF(unknown.count && all->complete, NO_RESULT_NOTE "%s. %s",
                              strs_or(unknown), strs_join(reasons, " ")));
 }

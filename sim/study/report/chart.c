@@ -29,8 +29,10 @@ const struct chart *chart_at(size_t index)
 void chart_note(const struct study *study, struct diagram *diagram)
 {
     const struct scenario *scenario = &study->own.scenario;
+    bool names_preset =
+        !study->other_count && scenario->preset && strcmp(scenario->preset, scenario->name) != 0;
     text_add(&diagram->note, "%s",
-             JOIN("; ", study->other_count ? "" : scenario->preset,
+             JOIN("; ", names_preset ? scenario->preset : "",
                   str_shortened(scenario->name, NAME_COLUMNS)));
     text_add(&diagram->note, ", seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
              study->own.range.last);

@@ -186,6 +186,9 @@ const char *sweep_group_text(const struct failure_group *group)
 
 static const char *failure_sentence(const struct failure_group *group)
 {
+    /* The totals above count these runs under their harm, and not as failed checks. */
+    if (group->verdict == VERDICT_EXPECTATION && group->harm < HARM_COUNT)
+        return str("Failed in %s%s", str_counted(group->runs, "run"), sweep_group_text(group));
     bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
     const char *failure = own_code ? "your code failed" : sweep_failure_words(group->verdict);
     bool begins_with_name = group->verdict == VERDICT_UNDECIDED || group->verdict == VERDICT_DIED;

@@ -92,6 +92,16 @@ static struct harm_sign detect_unfired_faults(const struct harm_view *view)
     return result;
 }
 
+/* Returns true if the action adds a node that has been a member since the run began. Marking it
+ * "optional" would let the run pass without any membership change. */
+static bool adds_initial_member(const struct cluster_state *cluster, const struct deed *deed)
+{
+    const struct fault_query earlier = {.node = raft_set_next(&deed->hit, 0)};
+    return deed->no_effect == NO_EFFECT_ALREADY_MEMBER &&
+           members_vote(&cluster->scenario->members, earlier.node) &&
+           !fault_previous(cluster, &earlier, deed);
+}
+
 static const char *describe_unfired_faults(const struct harm_view *view,
                                            const struct harm_sign *result)
 {
@@ -115,6 +125,12 @@ static const char *describe_unfired_faults(const struct harm_view *view,
                    why, others);
     if (has_unvisited_targets(view->cluster, result->subject))
         return str("%s had no effect on some nodes because %s%s", fault, why, others);
+    const struct deed *deed =
+        &view->cluster->deeds[outcomes_of(view)->items[result->subject].first - 1];
+    if (adds_initial_member(view->cluster, deed))
+        return str("%s had no effect because %s was a voter from the start; count a spare node in "
+                   "cluster.nodes, but not in cluster.voters%s",
+                   fault, node_name(view->cluster, raft_set_next(&deed->hit, 0)), others);
     return str("%s had no effect because %s%s%s", fault, why,
                IF(!entry->chaos, "; mark it \"optional\" if that may happen"), others);
 }
