@@ -385,7 +385,7 @@ TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
     text_add(&items, THREE_NODES "'timeline': [{'at': '1s', 'do': 'heal', 'id': 7}");
-    text_add(&keys, THREE_NODES "'timeline': [{'at': '1s', 'do': 'zzz'");
+    text_add(&keys, THREE_NODES "'timeline': [{'at': '1s'");
     for (uint32_t i = 0; i < FAILURES_MAX; i++) {
         text_add(&items, ", {'at': '1s', 'do': 'crash', 'node': 'same-as:7'}");
         text_add(&keys, ", 'key%u': 1", i);
@@ -393,7 +393,7 @@ TEST(suppressed_errors_count_towards_the_error_limit)
     text_add(&items, "]");
     text_add(&keys, "}]");
     expect_errors(items.data, "id|was not checked");
-    expect_errors(keys.data, "unknown action|was not checked");
+    expect_errors(keys.data, "missing key|was not checked");
     text_close(&items);
     text_close(&keys);
 }

@@ -125,9 +125,9 @@ static const char *describe_unfired_faults(const struct harm_view *view,
                    why, others);
     if (has_unvisited_targets(view->cluster, result->subject))
         return str("%s had no effect on some nodes because %s%s", fault, why, others);
-    const struct deed *deed =
-        &view->cluster->deeds[outcomes_of(view)->items[result->subject].first - 1];
-    if (adds_initial_member(view->cluster, deed))
+    uint32_t first = outcomes_of(view)->items[result->subject].first;
+    const struct deed *deed = first ? &view->cluster->deeds[first - 1] : NULL;
+    if (deed && adds_initial_member(view->cluster, deed))
         return str("%s had no effect because %s was a voter from the start; count a spare node in "
                    "cluster.nodes, but not in cluster.voters%s",
                    fault, node_name(view->cluster, raft_set_next(&deed->hit, 0)), others);
