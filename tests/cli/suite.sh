@@ -264,7 +264,7 @@ holds "  reports that failure" eval 'judged UNDECIDED "interrupted; missed" "<= 
 holds "  and that it did not end" says "interrupted: further runs may show other failures"
 
 expect "a worker's death exits 70" 70 interrupted_by kill-worker \
-    "$program" test endless.json held.json --jobs 1 --junit died.xml
+    "$program" test endless.json held.json --quick --jobs 1 --junit died.xml
 holds "and names the seed" grep -q 'raftsim crashed on seed 1: signal 9' out
 holds "it costs only its scenario" sh -c '[ "$(tail -n 1 out)" = "1 passed, 1 failed" ]'
 holds "and is an error in XML" grep -q 'errors="1"' died.xml
