@@ -132,7 +132,7 @@ jumps='{"every": "7s", "do": "duplicate", "probability": 0.5, "for": "1s"}'
 long "bursts of loss, which no calculation knows" 0 --format json --set "chaos=[$bursts, $jumps]" \
     --set cluster.raft.tick=70ms --spurious 1s
 holds "veto a shorter timeout, whatever --spurious allows" json "
-    best['timeout_ms'] >= 400 and any('recurring \"' in (c['veto'] or '') for c in page['candidates'])"
+    best['timeout_ms'] >= 400 and all(c['veto'] for c in page['candidates'] if 150 <= c['timeout_ms'] <= 400)"
 vetoes() { python3 -c "import json; print([c['veto'] for c in json.load(open('$folder/out'))['candidates']])"; }
 first=$(vetoes)
 long "with the items in another order, other names and other seeds" 0 --format json --set "chaos=[$jumps, $bursts]" \
