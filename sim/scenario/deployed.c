@@ -917,6 +917,25 @@ const char *tick_setting_name(const struct json *json)
     return passed_on ? passed_on + 1 : setting->name;
 }
 
+/* Like parse_assignment, but a time for cluster.raft.heartbeat stands for the system's tick. */
+static struct assignment parse_override(const struct json *json, const char *argument)
+{
+    struct assignment assignment = parse_assignment(preset_of(json), argument);
+    double number;
+    bool is_time = false;
+    if (preset_of(json) && !assignment.bare && strcmp(assignment.name, "heartbeat") == 0 &&
+        measure_parse(assignment.value, &number, &is_time) && is_time && tick_setting_name(json))
+        assignment.position = setting_position(recommended_setting_for(preset_of(json), HEARTBEAT));
+    return assignment;
+}
+
+bool assigns_tick_as_heartbeat(const struct json *json, const char *argument)
+{
+    const struct assignment assignment = parse_override(json, argument);
+    return strcmp(assignment.name, "heartbeat") == 0 &&
+           assignment.position < system_setting_count();
+}
+
 static bool refuse_assignment(const struct deployment *deployment,
                               const struct assignment *assignment, const char *why,
                               struct error *error)
@@ -1176,7 +1195,7 @@ bool apply_system_setting_overrides(struct json *json, const uint32_t *positions
 {
     struct assignments all = {allocate(count, sizeof *all.items), count, .own_count = 0};
     for (uint32_t i = 0; i < count; i++) {
-        all.items[i] = parse_assignment(preset_of(json), json->settings[positions[i]]);
+        all.items[i] = parse_override(json, json->settings[positions[i]]);
         all.items[i].mark.setting = positions[i] + 1;
     }
     return apply_assignments(json, all, error);

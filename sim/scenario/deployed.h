@@ -65,6 +65,9 @@ uint32_t options_of_member(const struct json *json, const cJSON *member);
 /* Returns the setting that is both the heartbeat interval and the tick of the preset's system, such
  * as etcd's heartbeat-interval, or NULL. The scenario must have a preset. */
 const char *tick_setting_name(const struct json *json);
+/* Returns true if the --set argument gives cluster.raft.heartbeat a time, and the system has such a
+ * setting. apply_system_setting_overrides takes the argument for that setting. */
+bool assigns_tick_as_heartbeat(const struct json *json, const char *argument);
 /* Applies such members, which were moved to `members`, as --set does. But a broker setting does not
  * replace any of the scenario's first `own_count` values. `filed`, which may be NULL, is the file
  * that the members override. */

@@ -478,6 +478,16 @@ static void change_preset_ahead(struct json *json, const struct settings *settin
     remove_version_of_replaced_preset(json, raft_of(json), earlier);
 }
 
+/* Returns true if the timers count ticks after all changes. A "heartbeat" beside them can then only
+ * be the system's own setting. */
+static bool keeps_ticks(const struct json *json, const struct settings *settings)
+{
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (setting_affects(settings->items[i], "cluster.raft.heartbeat_ticks"))
+            return false;
+    return json_member(raft_of(json), "heartbeat_ticks") != NULL;
+}
+
 /* Changes by a system's own names wait, and are made together: a system may refuse a shorter
  * election timeout until its heartbeats are shorter too. Unless `preset` is NULL, it replaces
  * whichever preset the scenario or a change names in cluster.raft. */
@@ -502,7 +512,8 @@ static bool apply_under_preset(struct json *json, struct application application
         if (item && group_size_store_argument(json, i))
             continue;
         if (item && !setting_loads_code(item) && !setting_is_objective(item) &&
-            assigns_system_setting(json, item)) {
+            (assigns_system_setting(json, item) ||
+             (assigns_tick_as_heartbeat(json, item) && keeps_ticks(json, settings)))) {
             waiting[count++] = i;
             continue;
         }

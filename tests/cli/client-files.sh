@@ -124,6 +124,12 @@ etcd timed ', "election_timeout": "4s", "heartbeat": "200ms"'
 etcd counted ', "tick": "200ms", "election_ticks": 20'
 holds "  and the heartbeat beside it is etcd's" same_run timed.json counted.json
 holds "  also in a distribution of etcd" same_run timed.json counted.json --set cluster.raft.preset=k3s
+etcd hasty ', "election_timeout": "1s", "heartbeat": "100ms"'
+holds "  and --set changes both by the same keys" \
+    same_run hasty.json counted.json --set cluster.raft.heartbeat=200ms --set cluster.raft.election_timeout=4s
+etcd ranged ', "election_timeout": ["1s", "3s"], "heartbeat": "700ms"'
+holds "  or replaces the ticks with a range" same_run hasty.json ranged.json --set cluster.raft.heartbeat=700ms \
+    --set 'cluster.raft.election_timeout=["1s", "3s"]' --set=cluster.raft.{tick,heartbeat_ticks,election_ticks}=null
 write_etcd_settings etcd 3 'heartbeat-interval: 200' 'election-timeout: 2000'
 etcd both ', "settings": "etcd.yaml", "election-timeout": 4000'
 etcd merged ', "tick": "200ms", "election_ticks": 20'
