@@ -53,6 +53,12 @@ expect "a wait is undecided if the missing lease could take it past its limit" 6
 tells "  and the verdict says by how much" "the real system can take up to 9 s longer"
 expect "  but meets a limit that leaves room for the lease" 0 limited 'client.wait_ms<=20s'
 expect "  and misses one that is too low even without it" 1 limited 'client.wait_ms<=1s'
+expect "more runs would not decide it" 6 "$program" sweep "$file" --runs 2 --objective 'client.wait_ms.p99<=8s'
+tells "  so the verdict names the lease's delay" "the real system can take up to 9 s longer"
+expect "the slowest request needs that room too" 6 limited 'request.latency_ms<=8s'
+expect "  but the median request does not" 0 "$program" sweep "$file" --runs 6 --objective 'request.latency_ms.p50<=1s'
+"$program" new --preset cockroachdb-23.2 >"$folder/starter.json"
+expect "the limits that new suggests leave that room" 0 "$program" run "$folder/starter.json"
 expect "the lease does not delay the failover" 0 limited 'failover_ms<=8s'
 expect "  or the clients, if only a follower fails" 0 "$program" run "$file" --objective 'client.wait_ms<=8s' \
     --set 'timeline[0].node=follower'
@@ -61,9 +67,10 @@ expect "Redpanda's failover needs room for the wait for a silent node" 6 limited
 run_fault redpanda "$crash"
 expect "  but not after a crash" 0 limited 'failover_ms<=6s'
 run_fault rabbitmq "$pause"
-expect "a preset that covers only a crash meets no limit after a pause" 6 limited 'failover_ms<=1s'
+expect "a preset that covers only a crash meets no upper limit after a pause" 6 limited 'failover_ms<=1s'
+expect "  but it meets a lower one" 0 limited 'failover_ms>=1ms'
 run_fault rabbitmq "$crash"
-expect "  but does after a crash" 0 limited 'failover_ms<=1s'
+expect "  and it meets an upper one after a crash" 0 limited 'failover_ms<=1s'
 
 expect "list describes a preset" 0 "$program" list presets cockroachdb-22.2
 tells "  with its evidence and what is not known" "is an approximation, only read from source" "not known disk:" "waits:"
