@@ -57,6 +57,8 @@ kafka '"replication_factor": 2' '"clients": [{"produce": {"topic": "t", "every":
         {"at": "25s", "do": "crash", "node": ["b1", "b2", "b3"], "for": "16s"}]'
 explain
 tells "a wait that missed its limit long after the loss has a timeline too" "log lacked" "TIMELINE OF t/0, WHERE THE LIMIT WAS MISSED"
+explain --set 'objectives={"failover_ms": "<= 5s"}' --set 'timeline[1].skip=true'
+holds "  but a failover during the loss is not told twice" eval 'says "FAIL failover_ms" "log lacked" && lacks "WHERE THE LIMIT"'
 
 raft '"objectives": {"failover_ms": "<= 4s"}, "timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "8s"}, {"at": "5s", "do": "crash", "node": "follower", "for": "8s"}]'
 explain -v

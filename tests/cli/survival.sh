@@ -135,6 +135,15 @@ check_harms "  while another objective changes nothing" long-outage "${slow[@]}"
 check_harms "an outage that never ends stays a harm" "no-leader clients-unserved long-outage" consul \
     '{"at": "110s", "do": "crash", "node": ["n1", "n2"]}' --objective 'client.wait_ms<=40s'
 
+# ---- reruns belong to one seed ----
+
+plan repairs '{"duration": "20s", "cluster": {"nodes": 5, "raft": {"preset": "etcd"}}, "objectives": {"failover_ms": "<= 1200ms"},
+    "timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "900ms", "until_repaired": true},
+        {"at": "5s", "do": "crash", "node": "follower", "for": "300ms", "until_repaired": true}]}'
+rows_of() { "$program" sweep "$folder/repairs.json" --seeds "$1" --jobs 1 --format csv | tail -n +2; }
+holds "a seed whose outage spans two repairs has the same results alone and after other seeds" \
+    diff <(rows_of 1..6) <(for seed in {1..6}; do rows_of "$seed..$seed"; done)
+
 # ---- a green verdict prints the limit on failover time that it applied ----
 
 limit="Limit: 45 s per failover; set yours with --objective 'client.wait_ms<=40s'."
