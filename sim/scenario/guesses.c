@@ -108,6 +108,8 @@ static const struct guess guesses[] = {
      "name the partition too, as in \"partition-follower:TOPIC/0\", \"isr-follower:TOPIC/0\" or "
      "\"non-isr-follower:TOPIC/0\"",
      NULL},
+    {GUESS_NODE, "each:follower each:followers each:server each:member each:voter",
+     "for one node after another, write \"each:node\" with \"every\"", NULL},
     {GUESS_NODE, "brokers all-brokers",
      "for one broker after another, write \"each:broker\" with \"every\"; for all at once, list "
      "their names",

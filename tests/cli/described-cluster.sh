@@ -5,6 +5,10 @@ faults() { "$program" test "$1.json" --standard-faults --quick --jobs 1 "${@:2}"
 figures() { "$program" test "$@" --quick --jobs 1 --format json | jq -ce '[.rows[] | select(.runs > 0) | del(.replay)]'; }
 generated() { "$program" new "$1.json" --fault "$2"; }
 
+"$program" new --fault partition >partitioned.json
+expect "new FILE without --fault" 0 "$program" new partitioned.json
+holds "  says that the file's faults and limits are gone" grep -q "not its faults or limits" "$folder/err"
+
 # ---- flags and a file are two ways to one description ----
 
 same_as_flags() # fault of the starter, flags

@@ -135,6 +135,10 @@ check_harms "  while another objective changes nothing" long-outage "${slow[@]}"
 check_harms "an outage that never ends stays a harm" "no-leader clients-unserved long-outage" consul \
     '{"at": "110s", "do": "crash", "node": ["n1", "n2"]}' --objective 'client.wait_ms<=40s'
 
+"$program" run "$folder/kafka.json" >"$folder/out" 2>&1 \
+    --set "timeline=[$(fault_entry stop b1 30s 10s), $(fault_entry crash b2 20s 30s)]"
+tells "of two overlapping faults, the verdict names the one that began the outage" "did not survive the crash of b2 at 30.000 s"
+
 # ---- reruns belong to one seed ----
 
 plan repairs '{"duration": "20s", "cluster": {"nodes": 5, "raft": {"preset": "etcd"}}, "objectives": {"failover_ms": "<= 1200ms"},

@@ -370,6 +370,11 @@ TEST(the_previous_leader_is_not_same_as_a_transfer)
                   "after a 'transfer', that would be the new leader");
 }
 
+TEST(a_roll_of_followers_is_pointed_to_the_roll_of_nodes)
+{
+    expect_errors(AT_4S("'do': 'stop', 'node': 'each:follower'"), "write 'each:node'");
+}
+
 TEST(adding_an_unknown_node_says_how_to_declare_a_spare)
 {
     expect_errors(AT_4S("'do': 'add', 'node': 'n9'"), "'add-node'?|and add 'voters'");

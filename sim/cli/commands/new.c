@@ -204,6 +204,10 @@ static int make_from_scenario(const struct new_flags *given, const char *file)
         cluster_resolve_client(&cluster.cluster_spec, &given->cluster, &error) &&
         print_scenario(given, &cluster.cluster_spec, &error);
     resolved_cluster_close(&cluster);
+    if (ok && !given->fault)
+        fputs("raftsim new: took only the cluster from that scenario, not its faults or limits.\n"
+              "To choose those, add --fault and --objective.\n",
+              stderr);
     return ok ? STATUS_HELD : command_fail("new", STATUS_USAGE, error.text);
 }
 
