@@ -56,6 +56,9 @@ expect "  and misses one that is too low even without it" 1 limited 'client.wait
 expect "more runs would not decide it" 6 "$program" sweep "$file" --runs 2 --objective 'client.wait_ms.p99<=8s'
 tells "  so the verdict names the lease's delay" "the real system can take up to 9 s longer"
 expect "the slowest request needs that room too" 6 limited 'request.latency_ms<=8s'
+expect "  and so does a percentile that one failover decides" 6 "$program" sweep "$file" --runs 2 --objective 'request.latency_ms.p99<=8s'
+tells "  for the same reason" "the real system can take up to 9 s longer"
+expect "  and the total of all waits" 6 limited 'client.unserved_ms<=8s'
 expect "  but the median request does not" 0 "$program" sweep "$file" --runs 6 --objective 'request.latency_ms.p50<=1s'
 "$program" new --preset cockroachdb-23.2 >"$folder/starter.json"
 expect "the limits that new suggests leave that room" 0 "$program" run "$folder/starter.json"
