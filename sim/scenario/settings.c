@@ -482,10 +482,15 @@ static void change_preset_ahead(struct json *json, const struct settings *settin
  * be the system's own setting. */
 static bool keeps_ticks(const struct json *json, const struct settings *settings)
 {
-    for (uint32_t i = 0; i < settings->count; i++)
-        if (setting_affects(settings->items[i], "cluster.raft.heartbeat_ticks"))
+    bool has_ticks = json_member(raft_of(json), "heartbeat_ticks") != NULL;
+    for (uint32_t i = 0; i < settings->count; i++) {
+        const char *item = settings->items[i];
+        if (setting_affects(item, "cluster.raft.heartbeat_ticks"))
             return false;
-    return json_member(raft_of(json), "heartbeat_ticks") != NULL;
+        has_ticks |= setting_has_key(item, "cluster.raft.election_timeout") &&
+                     assigns_system_setting(json, item);
+    }
+    return has_ticks;
 }
 
 /* Changes by a system's own names wait, and are made together: a system may refuse a shorter

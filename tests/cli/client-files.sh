@@ -127,6 +127,8 @@ holds "  also in a distribution of etcd" same_run timed.json counted.json --set 
 etcd hasty ', "election_timeout": "1s", "heartbeat": "100ms"'
 holds "  and --set changes both by the same keys" \
     same_run hasty.json counted.json --set cluster.raft.heartbeat=200ms --set cluster.raft.election_timeout=4s
+holds "  also if the scenario gives neither" \
+    same_run plain.json counted.json --set cluster.raft.heartbeat=200ms --set cluster.raft.election_timeout=4s
 etcd ranged ', "election_timeout": ["1s", "3s"], "heartbeat": "700ms"'
 holds "  or replaces the ticks with a range" same_run hasty.json ranged.json --set cluster.raft.heartbeat=700ms \
     --set 'cluster.raft.election_timeout=["1s", "3s"]' --set=cluster.raft.{tick,heartbeat_ticks,election_ticks}=null
