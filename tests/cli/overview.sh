@@ -23,6 +23,8 @@ holds "  and equals the file beside the page" cmp <(without_folders "$folder/out
 holds "  which does not reveal the user's folders" test "$(cat "$folder"/page/results.{json,csv} | grep -cF "$folder/")" = 0
 env -C "$folder" "$(realpath "$program")" test "$(realpath "$folder")/suite/wrong.json" --out near >"$folder/near.txt" 2>&1
 holds "  but keeps the path below the current folder" grep -qF '"suite/wrong.json"' "$folder/near/results.json"
+env -C "$folder" "$(realpath "$program")" test "$(realpath "$folder")//suite/wrong.json" --out near >"$folder/near.txt" 2>&1
+holds "  also if a slash is doubled" grep -qF '"suite/wrong.json"' "$folder/near/results.json"
 "$program" sweep "$folder/suite/limit.json" --format json >"$folder/sweep.json"
 "$program" sweep "$folder/suite/limit.json" --format csv >"$folder/sweep.csv"
 # Checks a Python condition. The variable `page` holds the contents of results.json, and `rows` maps each scenario's

@@ -34,7 +34,7 @@ static size_t folder_length_in_data(const char *path, bool is_csv)
     char here[PATH_MAX];
     size_t length = folder_length(path);
     if (length && realpath(".", here) && starts_with(path, str("%s/", here)))
-        length = strlen(here) + 1;
+        length = strlen(here) + strspn(path + strlen(here), "/");
     /* The slash stays where a spreadsheet would take the name for a formula. */
     return length - (is_csv && length && path[length] && strchr("=+-@\t\r", path[length]));
 }
