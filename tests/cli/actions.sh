@@ -138,6 +138,8 @@ check "removing a server that autopilot has removed passes, with a note" "$repla
     '.verdict == "pass" and any(.notes[]; .text | contains("autopilot had already removed"))' --set cluster.raft.preset=consul
 check "  but a second removal is undecided" "$replacement, $(entry 27 remove-node '"n2"')" \
     '.verdict == "undecided"' --set cluster.raft.preset=consul
+check "removing a server that left when it was stopped passes too" "$(entry 13 stop '"n2"'), $(entry 25 remove-node '"n2"')" \
+    '.verdict == "pass" and any(.notes[]; .text | contains("had already left"))' --set 'cluster.raft={"preset": "consul", "stop_leaves": true}'
 expect "adding a voter again is undecided" 6 run_timeline "$(entry 5 add-node '"n4"')"
 tells "  and the reason says how to declare a spare" "n4 was a voter from the start" "not in cluster.voters"
 holds "  instead of making the step optional" lacks optional

@@ -26,7 +26,8 @@ done
 
 expect "20 s without a quorum do not hide a doubled election timeout" 1 check old/1.1.0/quorum-11.json --set election-timeout=2000
 tells "  and the tolerance says so" "not counting the time without a quorum"
-expect "  but a shorter heartbeat interval passes" 0 check old/1.1.0/quorum-11.json --set heartbeat-interval=50
+expect "  but a few milliseconds more are tolerated, as in any failover" 0 check old/1.1.0/quorum-11.json --set network.latency=6ms
+expect "  and a shorter heartbeat interval passes" 0 check old/1.1.0/quorum-11.json --set heartbeat-interval=50
 
 one_controller=(--set 'cluster.nodes=["b1", "b2", "b3", "c1"]' --set 'cluster.controllers=["c1"]')
 expect "a baseline without guards stops three controllers becoming one" 6 check old/0.7.0/kraft-7.json "${one_controller[@]}"

@@ -129,6 +129,8 @@ holds "  and --set changes both by the same keys" \
     same_run hasty.json counted.json --set cluster.raft.heartbeat=200ms --set cluster.raft.election_timeout=4s
 holds "  also if the scenario gives neither" \
     same_run plain.json counted.json --set cluster.raft.heartbeat=200ms --set cluster.raft.election_timeout=4s
+etcd twice ', "election_timeout": "4s", "heartbeat-interval": 100, "heartbeat": "200ms"'
+refused "  but a heartbeat cannot be given by both names" '"heartbeat"' run twice.json
 etcd ranged ', "election_timeout": ["1s", "3s"], "heartbeat": "700ms"'
 holds "  or replaces the ticks with a range" same_run hasty.json ranged.json --set cluster.raft.heartbeat=700ms \
     --set 'cluster.raft.election_timeout=["1s", "3s"]' --set=cluster.raft.{tick,heartbeat_ticks,election_ticks}=null

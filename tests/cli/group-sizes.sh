@@ -45,6 +45,7 @@ done <<'END'
 3|yugabytedb|a.yaml|  or variable|services:\n  a: {image: yugabytedb/yugabyte, command: [yb-master, --replication_factor=3]}\n  b: {image: metrics, environment: [REPLICATION_FACTOR=1]}
 2|tikv|a.yaml|a job's pd-ctl still counts|kind: TidbCluster\nmetadata: {name: a}\nspec: {tikv: {replicas: 5}}\n---\nkind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: tools, command: [pd-ctl, config, set, max-replicas, "2"]}]}
 1|kudu|a.yaml|so does the flag of a file's only container|kind: Pod\nmetadata: {name: b}\nspec: {containers: [{name: b, image: db, args: [--default_num_replicas=1]}]}
+1|kudu|a.yaml|  also if only its pod is named after the system|kind: Pod\nmetadata: {name: kudu-master}\nspec: {containers: [{name: b, image: db, args: [--default_num_replicas=1]}]}
 3|pd|a.toml|max-replicas does not set PD's own voters|initial-cluster = "a=http://a:1,b=http://b:1,c=http://c:1"\n[replication]\nmax-replicas = 1
 1|redpanda|a.yaml|Redpanda's default for topics sets its voters|statefulset: {replicas: 3}\nconfig: {cluster: {default_topic_replications: 1}}
 1|redpanda|a.sh|  as does a topic|rpk cluster config set default_topic_replications 3\nrpk topic create a -p 6 -r 1

@@ -67,6 +67,9 @@ expect "  or the clients, if only a follower fails" 0 "$program" run "$file" --o
     --set 'timeline[0].node=follower'
 run_fault redpanda "$pause"
 expect "Redpanda's failover needs room for the wait for a silent node" 6 limited 'failover_ms<=6s'
+expect "  and so does its clients' wait" 6 limited 'client.wait_ms<=6s'
+"$program" new --preset redpanda >"$folder/out"
+holds "  and the limit that new suggests includes that time" json_has '.objectives.failover_ms == "<= 12s"'
 run_fault redpanda "$crash"
 expect "  but not after a crash" 0 limited 'failover_ms<=6s'
 run_fault rabbitmq "$pause"

@@ -25,6 +25,9 @@ env -C "$folder" "$(realpath "$program")" test "$(realpath "$folder")/suite/wron
 holds "  but keeps the path below the current folder" grep -qF '"suite/wrong.json"' "$folder/near/results.json"
 env -C "$folder" "$(realpath "$program")" test "$(realpath "$folder")//suite/wrong.json" --out near >"$folder/near.txt" 2>&1
 holds "  also if a slash is doubled" grep -qF '"suite/wrong.json"' "$folder/near/results.json"
+cp "$folder/suite/wrong.json" "$folder/=wrong.json"
+env -C "$folder" "$(realpath "$program")" test "$(realpath "$folder")/=wrong.json" --out near >"$folder/near.txt" 2>&1
+holds "  and no name becomes a spreadsheet formula" grep -q '^/=wrong.json,' "$folder/near/results.csv"
 "$program" sweep "$folder/suite/limit.json" --format json >"$folder/sweep.json"
 "$program" sweep "$folder/suite/limit.json" --format csv >"$folder/sweep.csv"
 # Checks a Python condition. The variable `page` holds the contents of results.json, and `rows` maps each scenario's

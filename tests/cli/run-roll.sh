@@ -55,6 +55,9 @@ claim "a promotion waits until the cluster has been healthy with the learner" 0 
 claim "  and a shutdown waits for the transfer before it, even with no healthy time" 0 raft \
     '.actions[1].at_ms > .actions[0].at_ms' --set cluster.startup=0s \
     --set "timeline=[$(step_of '"do": "transfer", "to": "follower"'), $(stop_of follower)]"
+claim "  or for the reassignment before it" 0 kafka '.actions[1].at_ms >= .actions[0].end_ms + 5000' \
+    --set cluster.nodes=4 --set 'topics[0].partitions=1' \
+    --set "timeline=[$(step_of '"do": "reassign", "topic": "t", "to": ["n2", "n3", "n4"]'), $(step_of '"do": "stop", "node": "n1", "for": "1s"')]"
 claim "  and the verdict names an operation that never completes" 6 raft \
     "$(harm fault-not-fired 'waited for the remove-node in timeline[0], which never completed')" \
     --set cluster.nodes=1 --set clients=null \
