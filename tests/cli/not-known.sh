@@ -56,6 +56,9 @@ expect "  and misses one that is too low even without it" 1 limited 'client.wait
 expect "more runs would not decide it" 6 "$program" sweep "$file" --runs 2 --objective 'client.wait_ms.p99<=8s'
 tells "  so the verdict names the lease's delay" "the real system can take up to 9 s longer"
 expect "the slowest request needs that room too" 6 limited 'request.latency_ms<=8s'
+expect "  and so does a percentile that one failover decides" 6 "$program" sweep "$file" --runs 2 --objective 'request.latency_ms.p99<=8s'
+tells "  for the same reason" "the real system can take up to 9 s longer"
+expect "  and the total of all waits" 6 limited 'client.unserved_ms<=8s'
 expect "  but the median request does not" 0 "$program" sweep "$file" --runs 6 --objective 'request.latency_ms.p50<=1s'
 "$program" new --preset cockroachdb-23.2 >"$folder/starter.json"
 expect "the limits that new suggests leave that room" 0 "$program" run "$folder/starter.json"
@@ -64,6 +67,9 @@ expect "  or the clients, if only a follower fails" 0 "$program" run "$file" --o
     --set 'timeline[0].node=follower'
 run_fault redpanda "$pause"
 expect "Redpanda's failover needs room for the wait for a silent node" 6 limited 'failover_ms<=6s'
+expect "  and so does its clients' wait" 6 limited 'client.wait_ms<=6s'
+"$program" new --preset redpanda >"$folder/out"
+holds "  and the limit that new suggests includes that time" json_has '.objectives.failover_ms == "<= 12s"'
 run_fault redpanda "$crash"
 expect "  but not after a crash" 0 limited 'failover_ms<=6s'
 run_fault rabbitmq "$pause"
