@@ -37,6 +37,7 @@ async function launchFirefox() {
     firefoxUserPrefs: {
       'dom.events.testing.asyncClipboard': true, // This replaces the clipboard's permissions.
       'browser.download.alwaysOpenPanel': false, // The panel would take the keyboard.
+      'browser.sessionhistory.max_total_viewers': 0, // The driver waits forever for a page from the back-forward cache.
       'ui.useOverlayScrollbars': 1}}); // As in Chromium, scrollbars take no room.
   const newPage = browser.newPage.bind(browser);
   browser.newPage = async (options = {}) => {

@@ -186,7 +186,7 @@ playgroundTest('a click lands at the cursor although the scenario scales its tim
   {fragment: linkTo(WELCOME.replace('"seed"', '"written_for_timeout": "600ms", "seed"'))}, async page => {
     await goToTime(page, '2s');
     await press(page, '#crash-leader');
-    assert.match(await text(picture(page), '#outages'), /2\.0000 s/);
+    assert.match(await text(picture(page), '#outages'), /^2\.000 s\t.*crashed/m);
   });
 
 playgroundTest('a click during a rerun waits for it', {fragment: linkTo(WELCOME.replace('10s', '500s'))}, async page => {
