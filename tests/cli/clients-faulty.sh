@@ -140,3 +140,8 @@ check "  in which no record fails" '.failed == 0 and .harms == []' $rare "$(repa
     --set 'clients[0].produce.every=200ms'
 check "no failover waits for the repair of a fault that held nothing up" '.failover > 500 and .repaired == []' "$healthy" \
     "$(at 10s crash '"node": "leader"'), $(repaired 2s clock-drift '"node": "all", "ppm": 1' 8500ms)"
+
+plan bursts '{"seed": 2, "duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "k3s"}},
+    "network": {"latency": "1ms", "links": [{"from": "n2", "both": true, "loss": 0.2}]},
+    "clients": [{"propose": {"every": "100ms", "ask": "any"}, "timeout": "5s"}]}'
+check "failures that come in bursts on a lossy link are a harm" '.failed > 0.07 and .harms == ["requests-failed"]' "$folder/bursts.json" ""
