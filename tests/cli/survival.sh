@@ -139,6 +139,15 @@ check_harms "an outage that never ends stays a harm" "no-leader clients-unserved
     --set "timeline=[$(fault_entry stop b1 30s 10s), $(fault_entry crash b2 20s 30s)]"
 tells "of two overlapping faults, the verdict names the one that began the outage" "did not survive the crash of b2 at 30.000 s"
 
+# Without the repair, the late reads let the leader work for about 5 ms between stalls of 3 s.
+plan stalls '{"seed": 29, "duration": "75509ms", "network": {"transport": "tcp", "latency": {"lognormal": ["400us", 0.25]}},
+    "cluster": {"nodes": 4, "zones": ["a", "b"], "raft": {"preset": "vault"}, "voters": 3, "learners": ["n4"]},
+    "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
+    "clients": [{"propose": {"every": "200ms", "ask": "leader"}}, {"read": {"every": "1s", "from": "74509ms"}}]}'
+check_harms "moments of service between stalls are no recovery" not-survived stalls \
+    '{"at": "21999ms", "for": "6s", "do": "disk-slow", "node": "leader", "fsync": "50ms"},
+    {"at": "45509ms", "for": "6s", "do": "disk-slow", "node": ["n2", "n3"], "fsync": "1500ms"}'
+
 # ---- reruns belong to one seed ----
 
 plan repairs '{"duration": "20s", "cluster": {"nodes": 5, "raft": {"preset": "etcd"}}, "objectives": {"failover_ms": "<= 1200ms"},
