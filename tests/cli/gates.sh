@@ -32,7 +32,7 @@ rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"'
 
 # ---- each harm must be found when it occurs in only 5 % of the seeds ----
 
-seeds=$(few_or_all 141..380 1..400) # The fault fires in 13 or 25 of them.
+seeds=$(few_or_all 141..380 1..400) # The fault fires in 13 or 25 of them. In seed 48 it fires three times, which can harm A too.
 
 # Writes a scenario for testing one harm. Sets `change` to a --set value that causes this harm and no worse one.
 # Arguments: harm name.
@@ -134,7 +134,7 @@ for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
     file=$folder/$harm.json status=1
     [ "$harm" != safety ] || status=3
     found="(first := %s['harms'][0])['name'] == '$harm' and first['verdict'] == 'worse'
-        and first['a_runs'] == 0 and $(few_or_all 7 12) <= first['b_runs'] <= $(few_or_all 18 30)"
+        and first['a_runs'] <= 1 and $(few_or_all 7 12) <= first['b_runs'] <= $(few_or_all 18 30)"
     found=${found//$'\n'/}
     check_compare_exit_status "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
     holds "  as the gravest harm" assert_json "${found/\%s/page}"
@@ -241,6 +241,9 @@ for change in 'timeline=[]' 'clients=[]' duration=13s 'chaos=[{"every": "9s", "d
 done
 [ -e "$folder/no-leader.baseline" ] || "$program" baseline save "$folder/no-leader.json" >"$folder/out"
 expect "runs that a limit cuts short do not pass a baseline" 6 "$program" baseline check "$folder/no-leader.json" --max-events 300
+plan interrupted '{"duration": "9s", '"$etcd"', "timeline": [{"at": "5s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..40"}}'
+"$program" baseline save "$folder/interrupted.json" >"$folder/out"
+expect "  and a failover that it interrupts does not fail one" 6 "$program" baseline check "$folder/interrupted.json" --max-events 300
 "$program" baseline save "$folder/power.json" >"$folder/out"
 cp "$folder/power.baseline" "$folder/whole"
 baseline_without_harms "$folder/whole" >"$folder/power.baseline"

@@ -324,15 +324,6 @@ static enum rating sign_test_verdict(const struct harm_change *change, uint32_t 
                                                                            : RATING_SAME;
 }
 
-/* Returns true if the run ended undecided, either before the scenario's duration or in a scenario
- * that gives none. */
-static bool stopped_early(const struct side *side, uint64_t job)
-{
-    const struct run_facts *facts = &side->facts[job];
-    return facts->verdict == VERDICT_UNDECIDED &&
-           (!side->plan->duration_given || facts->simulated_ns < side->plan->duration_ns);
-}
-
 /* Rates one harm, allowing for the seeds on which the original scenario stopped too early to
  * compare. It rates the harm a second time, assuming that the changed scenario was worse on those
  * seeds. If that second rating is WORSE or UNSURE, the result is at best UNSURE. */
@@ -371,8 +362,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.accounts[1] = &second->facts[job].account;
         pair.undecided[0] = first->facts[job].verdict == VERDICT_UNDECIDED;
         pair.undecided[1] = second->facts[job].verdict == VERDICT_UNDECIDED;
-        pair.stopped_early[0] = stopped_early(first, job);
-        pair.stopped_early[1] = stopped_early(second, job);
+        pair.stopped_early[0] = side_stopped_early(first, job);
+        pair.stopped_early[1] = side_stopped_early(second, job);
         count_harms_of_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
         if (first->plan)
             tally_ack_strength(&comparison, &pair, runs->first + second->shift + job);

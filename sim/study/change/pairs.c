@@ -189,8 +189,9 @@ static void count_if_measured(struct comparison *c, enum rate_row row, uint32_t 
 
 static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_ns[2])
 {
-    const struct run_facts *a = &c->runs->sides[c->sides[0]].facts[seed - c->runs->first];
-    const struct run_facts *b = &c->runs->sides[c->sides[1]].facts[seed - c->runs->first];
+    const struct side *first = &c->runs->sides[c->sides[0]], *second = &c->runs->sides[c->sides[1]];
+    uint64_t job = seed - c->runs->first;
+    const struct run_facts *a = &first->facts[job], *b = &second->facts[job];
     for (int which = 0; which < 2; which++) {
         run_hits_add(&c->unplanned[which], (which ? b : a)->unplanned, 1);
         simulated_ns[which] += (which ? b : a)->simulated_ns;
@@ -201,7 +202,9 @@ static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_
     count_if_measured(c, RATE_SPURIOUS, c->spurious, seed);
     count_if_measured(c, RATE_UNNECESSARY, c->unnecessary, seed);
     count_run(&c->rates[RATE_BROKEN], a->broken, b->broken);
-    count_run(&c->rates[RATE_UNENDED], a->leaderless, b->leaderless);
+    /* An outage that a limit cut short might have ended. */
+    bool is_known = !side_stopped_early(first, job) && !side_stopped_early(second, job);
+    count_run(&c->rates[RATE_UNENDED], is_known && a->leaderless, is_known && b->leaderless);
     count_run(&c->rates[RATE_RISING], a->failed_terms >= RISING_TERMS,
               b->failed_terms >= RISING_TERMS);
     uint64_t several[2] = {0}, elected[2] = {0};

@@ -635,3 +635,10 @@ void side_print_user_failure(const struct side *side, struct doc *doc)
         DOC_SAY(doc, str("Seed %" PRIu64 ": %s", side->broken_seed, side->failure), .indent = 4);
     last_output_print(side->last_output.text, doc);
 }
+
+bool side_stopped_early(const struct side *side, uint64_t job)
+{
+    const struct run_facts *facts = &side->facts[job];
+    return facts->verdict == VERDICT_UNDECIDED && (!side->plan || !side->plan->duration_given ||
+                                                   facts->simulated_ns < side->plan->duration_ns);
+}

@@ -216,4 +216,8 @@ const struct scenario *runs_failed_library(const struct runs *runs);
 /* Prints how the user's code failed at `broken_seed`; nothing if it did not. */
 void side_print_user_failure(const struct side *side, struct doc *doc);
 
+/* Returns true if the run ended undecided, either before the scenario's duration or in a scenario
+ * that gives none. */
+bool side_stopped_early(const struct side *side, uint64_t job);
+
 #endif
