@@ -161,7 +161,8 @@ def possible_reasons(program: str, result: Json, word: str, status: int) -> list
 
     if status == 3:
         return [[rule] for rule in members(result, "rule")]
-    found = {harm["name"] for harm in members(result, "harms")}
+    # The rows of the standard faults have harms of their own, which decide nothing unless a row is worse.
+    found = {harm["name"] for harm in members(result | {"standard_faults": None}, "harms")}
     harms: list[list[str]] = next((texts for name, texts in harm_texts(program).items() if name in found), [])
     checks = [[check["metric"], check["want"]] for check in members(result, "expectations") if not check["held"]]
     # The JSON of many runs shows that a check failed, but has no field for its name.

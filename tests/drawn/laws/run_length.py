@@ -53,6 +53,13 @@ def has_absent_node(scenario: Json) -> bool:
     return bool(actions_of(scenario) & {"destroy", "remove-node", "replace-node"})
 
 
+def absent_node_blocks_client(scenario: Json) -> bool:
+    """Returns whether a client with one request at a time goes on asking an absent node. It is then not served for most of
+    every further minute."""
+    loads = [load for client in scenario["clients"] for load in client.values() if isinstance(load, dict)]
+    return has_absent_node(scenario) and any(load.get("one_at_a_time") and load.get("ask") == "any" for load in loads)
+
+
 @law(*HARMS)
 def quiet_time_changes_nothing(case: Case) -> Iterator[str]:
     """A quiet minute at the end changes no result and no harm, although the slowest of more ordinary requests may be a
@@ -66,6 +73,7 @@ def quiet_time_changes_nothing(case: Case) -> Iterator[str]:
         if max(waits) < ORDINARY_REQUEST_MS or (has_absent_node(scenario) and 0 <= waits[1] - waits[0] < ORDINARY_REQUEST_MS):
             after["metrics"]["client.wait_ms"] = before["metrics"].get("client.wait_ms")
         is_quiet = (name == "incident" or is_temporary(scenario)) and not removed_node_disrupts(scenario, before) \
+            and not absent_node_blocks_client(scenario) \
             and not all(any(row["ended"] == "never" for row in result["outages"]) for result in (before, after))
         yield from changed_results(before, after) if is_quiet else removed_harms(before, after)
 
