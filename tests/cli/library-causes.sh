@@ -184,7 +184,7 @@ s/if \\(message->index > node->match\\[peer\\]\\)//
 $early_timeout_now
 $keeps_newer_log"
 some=(library --runs 2 --only 'snapshot-of-*,snapshots-uneven,members-with-snapshots,voters-demoted,transfer-*,reads-without-*,swarm')
-[ -z "${THOROUGH-}" ] || some=(library)
+[ -z "${THOROUGH-}" ] || some=(library --runs 4) # The whole suite runs again after each new flag.
 build_library buggy "$five"
 test_buggy "a library with five bugs fails" 3 "${some[@]}"
 holds "  in at most 80 lines" test "$(wc -l <"$folder/out")" -le 80

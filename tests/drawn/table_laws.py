@@ -35,6 +35,12 @@ def length_ms(cluster, fault):
     return sum(int(count) * {"m": 60000, "s": 1000}[unit] for count, unit in re.findall(r"(\d+)([ms])", length))
 
 
+def session_ms(cluster):
+    """Returns the broker's session timeout if the cluster's settings make it nearly as long as a fault, or else 0."""
+    found = isinstance(cluster[-1], Path) and re.search(r"session.timeout.ms=(\d+)", cluster[-1].read_text())
+    return int(found[1]) if found and int(found[1]) > 60000 else 0
+
+
 def check_lengths(cluster, nodes, rows):
     for row in rows:
         fault, failover = row["keys"]["fault"], row["failover"]
@@ -45,7 +51,10 @@ def check_lengths(cluster, nodes, rows):
             yield f"{fault} lasts {length} ms, but {lengths[fault]} ms elsewhere"
         # An election may outlast a restart that it does not wait for, or begin after the repair.
         independent = failover["cause"] == "unplanned" or (fault == "rolling-restart" and nodes > 2)
-        if length and not independent and failover["p50_ms"] > length - 150 and not failover.get("p50_at_least"):
+        # The failover is measured in a rerun without the repair, so a session timeout may make it longer than the fault.
+        waits_for_session = failover["p50_ms"] >= session_ms(cluster) - 2000 > 0
+        if length and not independent and not waits_for_session and failover["p50_ms"] > length - 150 \
+                and not failover.get("p50_at_least"):
             yield f"{fault} lasts {length} ms, and has a failover of {failover['p50_ms']} ms"
 
 
@@ -61,7 +70,8 @@ def broken_laws(preset):
         compared = json.loads(raftsim("compare", *size, *old, *new, *seeds, "--format", "json").stdout)["faults"]
         yield from (f"compare differs under {one['fault']}" for one, row in zip(compared, rows) if one.get("b") != row)
     if all(row["light"] != "red" for row in rows):
-        suggested = re.findall(r"--objective '.*?'(?: --skip \S+)?", raftsim("test", *size, *new, *seeds, "-v").stdout)[0]
+        said = re.sub(r"\\\n *", "", raftsim("test", *size, *new, *seeds, "-v").stdout)
+        suggested = re.findall(r"--objective '.*?'(?: --skip \S+)?", said)[0]
         if raftsim("test", *size, *new, *seeds, *shlex.split(suggested)).returncode:
             yield f"it does not pass {suggested}"
 
