@@ -8,7 +8,10 @@ gate=("$program" compare "$folder/two.json" --strict --runs 30)
 expect "a long outage does not hide that a short one doubles" 1 "${gate[@]}" --set 'timeline[0].for=600ms'
 tells "  and the verdict names its cause" "failover[pause].outage_ms"
 expect "nor does it hide slower elections with another cause" 1 "${gate[@]}" --both 'timeline[0].for=5s' --set election-timeout=1400
-tells "  which the verdict names too" "failover[pause].total_ms"
+tells "  and a rise that rounding would hide is given as a difference" "mean failover rises by"
+"${gate[@]}" --both 'timeline[0].for=5s' --set election-timeout=1400 --format json >"$folder/out"
+holds "  and each cause is rated" \
+    jq -e '[.. | objects | select(.metric? == "failover[pause].total_ms" and .verdict? == "worse")] != []' "$folder/out"
 
 plan offsets '{"duration": "60s", "network": {"transport": "tcp", "latency": "1ms"},
     "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}}, "timeline": [{"at": "20s", "do": "stop", "node": "n1", "for": "8s"}],

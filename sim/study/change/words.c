@@ -99,6 +99,9 @@ static const char *move_text(const struct comparison *c, const char *title,
                                               : str("%s %s", statistic, title);
     if (change->judged == RATING_SAME && strcmp(from, to) == 0)
         return str("%s is about %s on both sides", subject, to);
+    if (change->judged != RATING_UNSURE && change->gap.number != 0 && strcmp(from, to) == 0)
+        return str("%s %s by %s, from %s", subject, change->gap.number < 0 ? "falls" : "rises",
+                   metric_amount(compared_metric(c), fabs(change->gap.number)), from);
     return str("%s %s from %s to %s", subject, verb, from, to);
 }
 
