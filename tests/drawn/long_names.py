@@ -47,7 +47,8 @@ def scenario_with_two_topics(seed):
 
 
 def with_names(scenario, topics):
-    text = re.sub(r'(?<=[":])[tu](?=["/])', lambda found: topics[found[0]], json.dumps(scenario))
+    """Writes one value per line, so that the lengths of names move no fault to another column."""
+    text = re.sub(r'(?<=[":])[tu](?=["/])', lambda found: topics[found[0]], json.dumps(scenario, indent=0))
     return re.sub(r'(?<=")[bc]\d(?=")', lambda found: NODE.format(found[0]), text).replace('"g"', f'"{GROUP}"')
 
 

@@ -360,6 +360,12 @@ def was_deposed(ctx, _at, node):
     return node == ctx.lost and any(ctx.facts.term(peer, ctx.noticed) > ctx.term for peer in ctx.facts.names)
 
 
+@checks_sentence("^{n} had raised the term to {i}")
+def challenger_raised_term(ctx: Context, node: str, term: int) -> bool:
+    """Checks that the node campaigned in that term before the outage ended, and that the lost leader's term was lower."""
+    return term > ctx.term and bool(ctx.facts.find("campaign", 0, ctx.end, node=node, term=term, prevote=False))
+
+
 @checks_sentence("{n} was deposed although it was healthy")
 def could_reach_quorum(ctx, node):
     """Checks that the deposed leader could still reach a quorum of nodes whose disks did not hang."""

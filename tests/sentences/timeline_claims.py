@@ -43,9 +43,9 @@ def ends_with_leader(ctx):
 
 @checks_sentence("^there was no working leader for (?:at least )?{d}(?: of {d})?")
 def time_without_leader_matches(ctx, length, run):
-    """Checks the longest outage. With the length of the run, checks the total, which includes the startup election."""
+    """Checks the longest outage. With the length of the run, checks the total, which leaves out the startup election."""
     outages = [ctx.facts.outages[0].end, *lengths(ctx)]
-    return length.contains(sum(outages)) and run.contains(ctx.facts.end) if run else length.contains(max(outages))
+    return length.contains(sum(outages[1:])) and run.contains(ctx.facts.end) if run else length.contains(max(outages))
 
 
 @checks_sentence("^there was no working leader for the entire {d}")

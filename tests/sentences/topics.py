@@ -19,6 +19,8 @@ from topics_draw import CONTROLLERS, random_scenario, scenario_text
 from topics_trace import Trace, instant
 
 FLAGS = ["--runs", "1", "--jobs", "1"]
+# The checks of the controllers' timeline cannot judge these, because they do not see the brokers' records.
+ABOUT_BROKERS = re.compile(r"b\d restarted$|There was .*\bb\d\b")
 
 
 def sentences(paragraph):
@@ -33,7 +35,8 @@ def judge_text(trace, text):
             yield clause["text"], judge(Context(trace), clause["text"])
     for paragraph in paragraphs:
         if paragraph.startswith("TIMELINE\n"):
-            yield from ((one, None) for row in block_paragraphs(paragraph.splitlines()) if row["what"] != ".."
+            yield from ((one, judge(Context(trace, at=instant(row["what"])), one) if ABOUT_BROKERS.match(one) else None)
+                        for row in block_paragraphs(paragraph.splitlines()) if row["what"] != ".."
                         for one in sentences(row["text"]))
             continue
         heading = re.match(r"TIMELINE OF (\S+)\n", paragraph)

@@ -326,13 +326,15 @@ def took_over(ctx, node):
 
 @checks("<n>'s log lacked <i> acknowledged records?(?: in all)?")
 def records_missing(ctx, node, records):
-    """Old leaders must by now have acknowledged that many records, and stored as many beyond the end of the new leader's log."""
+    """Old leaders must by now have acknowledged that many records, and stored as many beyond the end of the new leader's log.
+    Or the new leader must have lost as many from its own page cache."""
     led = ctx.trace.find("partition_led", 0, ctx.at.high, node=node, partition=ctx.partition)[-1]
     beyond = [one for one in ctx.trace.find("appended", 0, ctx.at.high, partition=ctx.partition)
               if one["node"] != node and one["offset"] >= led["end"] and one["term"] < led["term"]]
     acked = [one for one in ctx.trace.find("acked", 0, ctx.at.high, partition=ctx.partition) if one["node"] != node]
     in_all = ctx.trace.result["metrics"]["data.lost"]
-    return records <= min(len(beyond), len(acked), in_all)
+    cached = sum(one["records"] for one in ctx.trace.find("cache_lost", 0, ctx.at.high, node=node, partition=ctx.partition))
+    return records <= min(max(min(len(beyond), len(acked)), cached), in_all)
 
 
 @checks("<n>'s log was truncated")
@@ -736,6 +738,17 @@ def stalled_by_fault(ctx: Context, name: str, wait: Range, fault: str, at: Range
     return began_then(ctx, fault, at) and not_survived(ctx, name, wait)
 
 
+@checks("group <w> was stalled for <d> by the <w> at <t>" + NO_RECOVERY)
+def group_stalled_by_fault(ctx: Context, group: str, wait: Range, fault: str, at: Range) -> bool:
+    return began_then(ctx, fault, at) and any(name.startswith(f"group {group} ") and until - since >= wait.low
+                                              for name, since, until in ctx.trace.outages("client"))
+
+
+@checks("<w>" + NO_RECOVERY + " from the <w>")
+def stall_ended_with_other_repair(ctx: Context, stall: str, fault: str) -> Any:
+    return began_then(ctx, fault, Range(0, ctx.trace.end)) and judge_part(ctx, stall + NO_RECOVERY)
+
+
 @checks("the cluster was stalled for <d> by the <w> at <t>" + NO_RECOVERY,
         "the cluster was stalled for <d> by the <w> at <t>" + NO_RECOVERY + ": <w> stayed controller although it was stuck")
 def controller_stalled_by_fault(ctx: Context, wait: Range, fault: str, at: Range, *_: str) -> bool:
@@ -794,8 +807,7 @@ def record_was_pending(ctx, name, at, age):
 
 @checks("there was no working controller for <d> of <d>")
 def time_without_controller(ctx, total, run):
-    startup = ctx.trace.find("serving")[0]["at_ns"]
-    return run.has(ctx.trace.end) and total.has(startup + sum(one[3] - one[1] for one in ctx.trace.controller_outages()))
+    return run.has(ctx.trace.end) and total.has(sum(one[3] - one[1] for one in ctx.trace.controller_outages()))
 
 
 @checks("there was no working controller for <d>")
