@@ -61,11 +61,11 @@ if at_full_speed && beyond_sample; then
     done
     for case in "nomad 0.3 its leader lease" "redpanda 0.35 a lease of whole heartbeats" "kraft-3.9 0.00001 one lost fetch" "kraft-4.3 0.001 two lost fetches"; do
         read -r preset loss cause <<<"$case"
-        lossy=(--set "network={\"latency\": \"1ms\", \"loss\": $loss}" --set "cluster.raft.preset=$preset" --set 'disk={}')
+        lossy=(--set "network={\"transport\": \"messages\", \"latency\": \"1ms\", \"loss\": $loss}" --set "cluster.raft.preset=$preset" --set 'disk={}')
         check_needless_estimate "without TCP, $preset can lose a leader through $cause" 1 "${lossy[@]}"
         holds "  no more often than the bound says" estimate_satisfies "0 < $(leader_changes_per_month "${lossy[@]}" --runs 40) < high"
     done
-    kraft=(--set 'network={"latency": "1ms"}' --set cluster.raft.preset=kraft-3.9 --set 'disk={}')
+    kraft=(--set 'network={"transport": "messages", "latency": "1ms"}' --set cluster.raft.preset=kraft-3.9 --set 'disk={}')
     cuts=("${kraft[@]}" --set 'chaos=[{"every": {"exponential": "1h"}, "do": "isolate", "node": "random", "for": "200ms"}]')
     check_needless_estimate "a brief cut can lose a KRaft fetch too" 1 "${cuts[@]}"
     holds "  as often as in plain runs" estimate_satisfies "low * 0.6 < $(leader_changes_per_month "${cuts[@]}" --runs 80) < high * 1.4"

@@ -37,6 +37,8 @@ def kafka_scenario(chance: random.Random, kind: str) -> Json:
 def random_scenario(chance: random.Random, kind: str) -> Json:
     raft = kind in ("propose", "read")
     fault: Json = {"at": "20s", "node": "leader" if raft else "partition-leader:orders/0"}
+    if kind == "consume":  # A fixed time would meet the heartbeats and commits in one phase, which the transport shifts.
+        fault["at"] = {"uniform": ["20s", "35s"]}
     power_failure: Json = {"do": "crash", "power": True}
     fault |= chance.choice([power_failure, power_failure, {"do": "destroy"}])
     if chance.random() < 0.75:
