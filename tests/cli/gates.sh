@@ -32,7 +32,7 @@ rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"'
 
 # ---- each harm must be found when it occurs in only 5 % of the seeds ----
 
-seeds=$(few_or_all 141..380 1..400) # The fault fires in 13 or 25 of them. In seed 48 it fires three times, which can harm A too.
+seeds=$(few_or_all 141..380 1..400) # The fault fires in 13 or 25 of them.
 
 # Writes a scenario for testing one harm. Sets `change` to a --set value that causes this harm and no worse one.
 # Arguments: harm name.
@@ -133,8 +133,10 @@ for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
     every_nth_row 4 || continue
     file=$folder/$harm.json status=1
     [ "$harm" != safety ] || status=3
+    in_a=0
+    [[ $harm != requests-failed && $harm != backlog ]] || in_a=$(few_or_all 0 1) # Three delays add up in seed 48.
     found="(first := %s['harms'][0])['name'] == '$harm' and first['verdict'] == 'worse'
-        and first['a_runs'] <= 1 and $(few_or_all 7 12) <= first['b_runs'] <= $(few_or_all 18 30)"
+        and first['a_runs'] == $in_a and $(few_or_all 7 12) <= first['b_runs'] <= $(few_or_all 18 30)"
     found=${found//$'\n'/}
     check_compare_exit_status "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
     holds "  as the gravest harm" assert_json "${found/\%s/page}"
@@ -244,6 +246,8 @@ expect "runs that a limit cuts short do not pass a baseline" 6 "$program" baseli
 plan interrupted '{"duration": "9s", '"$etcd"', "timeline": [{"at": "5s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..40"}}'
 "$program" baseline save "$folder/interrupted.json" >"$folder/out"
 expect "  and a failover that it interrupts does not fail one" 6 "$program" baseline check "$folder/interrupted.json" --max-events 300
+expect "  nor does raising that limit look like a slower failover" 6 \
+    "$program" compare "$folder/interrupted.json" --strict --both max_events=300 --set max_events=100000
 "$program" baseline save "$folder/power.json" >"$folder/out"
 cp "$folder/power.baseline" "$folder/whole"
 baseline_without_harms "$folder/whole" >"$folder/power.baseline"

@@ -367,6 +367,7 @@ struct subject change_reason_subject(const struct change_verdict *verdict)
     case REASON_FAILED_REQUESTS:
         return subject_of_comparison(verdict->failures);
     case REASON_UNLIKE_MODELS:
+    case REASON_CUT_SHORT:
     case REASON_WAITING:
     case REASON_NONE:
         break;
@@ -386,7 +387,8 @@ struct judgement describe_change_reason(const struct change_verdict *verdict, co
         subjects_add(&told.also, verdict->gained);
     bool weaker = verdict->reason == REASON_COPIES && harms->acks.rating != RATING_BETTER;
     if ((weaker && verdict->rating != RATING_MIXED) || verdict->reason == REASON_FAILED_REQUESTS ||
-        verdict->reason == REASON_WAITING || verdict->reason == REASON_UNLIKE_MODELS)
+        verdict->reason == REASON_WAITING || verdict->reason == REASON_UNLIKE_MODELS ||
+        verdict->reason == REASON_CUT_SHORT)
         return told;
     bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
     uint32_t row = harms_headline_row(harms);
