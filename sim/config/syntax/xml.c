@@ -7,6 +7,12 @@
 #include "sim/base/paths.h"
 #include "sim/config/syntax/syntax.h"
 
+/* Expat 2.9 has deprecated the functions that older versions have instead of these. */
+#if XML_MAJOR_VERSION == 2 && XML_MINOR_VERSION < 9
+#define XML_GetCurrentByteIndex64 XML_GetCurrentByteIndex
+#define XML_GetCurrentByteCount64 XML_GetCurrentByteCount
+#endif
+
 /* A part of a file may have several top elements, so it is parsed inside one more. */
 #define WRAPPER_START "<fragment>"
 #define WRAPPER_END "</fragment>"
@@ -29,8 +35,8 @@ struct reader {
 /* Returns expat's position as an offset in the source. */
 static size_t current_offset(const struct reader *reader)
 {
-    XML_Index index = XML_GetCurrentByteIndex(reader->expat) -
-                      (reader->is_wrapped ? (XML_Index)strlen(WRAPPER_START) : 0);
+    int64_t index = XML_GetCurrentByteIndex64(reader->expat) -
+                    (reader->is_wrapped ? (XML_Index)strlen(WRAPPER_START) : 0);
     return min_u64(reader->skipped + (index < 0 ? 0 : (size_t)index), reader->parse->source.size);
 }
 
@@ -60,7 +66,7 @@ static void on_start_tag(void *context, const char *name, const char **attribute
     struct reader *reader = context;
     struct outline *outline = reader->parse->outline;
     struct excerpt source = reader->parse->source;
-    if (reader->is_wrapped && XML_GetCurrentByteIndex(reader->expat) == 0)
+    if (reader->is_wrapped && XML_GetCurrentByteIndex64(reader->expat) == 0)
         return;
     if (reader->depth + 1 == countof(reader->open)) {
         reader->is_too_deep = true;
@@ -70,7 +76,7 @@ static void on_start_tag(void *context, const char *name, const char **attribute
     size_t at = current_offset(reader);
     struct entry *parent = reader->open[reader->depth].entry;
     if (*attributes && source.text[at] == '<') { /* otherwise the tag is in an entity */
-        size_t end = at + (size_t)XML_GetCurrentByteCount(reader->expat) - 1;
+        size_t end = at + (size_t)XML_GetCurrentByteCount64(reader->expat) - 1;
         outline_add_unparsed(outline, parent,
                              excerpt_trimmed(outline, source, at + 1 + strlen(name), end));
     }
