@@ -36,7 +36,7 @@ struct reader {
 static size_t current_offset(const struct reader *reader)
 {
     int64_t index = XML_GetCurrentByteIndex64(reader->expat) -
-                    (reader->is_wrapped ? (XML_Index)strlen(WRAPPER_START) : 0);
+                    (reader->is_wrapped ? (int64_t)strlen(WRAPPER_START) : 0);
     return min_u64(reader->skipped + (index < 0 ? 0 : (size_t)index), reader->parse->source.size);
 }
 

@@ -81,10 +81,10 @@ static void advance(struct rerun_slot *slot, uint64_t to_ns)
          outage_next(measures, OUTAGES_OF_ALL & ~OUTAGES_OF(CLIENT), &one);) {
         struct recovery *known = recovery_at(slot, one.subject, one.who);
         /* A length covers one outage. To survive, the cluster must also get past an outage
-         * that follows at once, or after a moment that serves almost no request. */
-        uint64_t by_ns = change.only_marked
-                             ? change.from_ns
-                             : min_u64(known->at_ns, NS_MAX - SAME_END_NS) + SAME_END_NS;
+         * that follows at once, and a long one that follows after only a moment of service. */
+        bool is_long = one.ending == ENDED_NEVER || outage_length_ns(&one) > RELAPSE_NS;
+        uint64_t gap_ns = is_long && known->at_ns != NS_MAX ? SAME_END_NS : 0;
+        uint64_t by_ns = change.only_marked ? change.from_ns : known->at_ns + gap_ns;
         if (one.from_ns <= by_ns && (one.ending == ENDED_NEVER || one.to_ns >= known->at_ns))
             *known = (struct recovery){one.ending == ENDED_NEVER ? NS_MAX : one.to_ns,
                                        lacks_only_write(measures, &one)};
