@@ -10,7 +10,7 @@ import sys
 import time
 from pathlib import Path
 
-WORK_TICKS = os.sysconf("SC_CLK_TCK") * (2 if os.environ.get("SANITIZED") else 0.5)
+WORK_TICKS = os.sysconf("SC_CLK_TCK") * (6 if os.environ.get("SANITIZED") else 0.5)
 
 
 def child_pids(pid: int) -> list[int]:
