@@ -96,3 +96,7 @@ holds "a change that only cuts the failed requests is a row" reruns_have 'change
 explain schedules/lucky-seed --format json
 holds "a change that ends the problem only on some seeds says so" \
     reruns_have 'all(changes[] | select(.this_seed.measure == 0 and .median.measure > 0); warnings | index("remains"))'
+
+explain incidents/lucky-setting --format json
+holds "a setting whose gain shrinks on more seeds is a row, but no cause" \
+    reruns_have 'change("pre-vote") | select(.is_pair | not) | .is_cause | not'
