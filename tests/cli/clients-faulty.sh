@@ -145,6 +145,8 @@ plan bursts '{"seed": 2, "duration": "100s", "cluster": {"nodes": 3, "raft": {"p
     "network": {"latency": "1ms", "links": [{"from": "n2", "both": true, "loss": 0.2}]},
     "clients": [{"propose": {"every": "100ms", "ask": "any"}, "timeout": "5s"}]}'
 check "failures that come in bursts on a lossy link are a harm" '.failed > 0.07 and .harms == ["requests-failed"]' "$folder/bursts.json" ""
+check "  which a fault that holds nothing up does not excuse" '.harms == ["requests-failed"]' "$folder/bursts.json" \
+    "$(at 1s clock-drift '"node": "n3", "ppm": 1')"
 plan chance '{"seed": 16, "duration": "300s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
     "network": {"latency": "1ms", "transport": "messages", "loss": 0.01}, "clients": [{"read": {"every": "100ms", "ask": "any"}, "timeout": "1s"}]}'
 check "  but a few rare ones that fall together by chance are not" '.failed > 0.01 and .harms == []' "$folder/chance.json" ""
