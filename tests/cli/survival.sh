@@ -144,9 +144,11 @@ plan stalls '{"seed": 29, "duration": "75509ms", "network": {"transport": "tcp",
     "cluster": {"nodes": 4, "zones": ["a", "b"], "raft": {"preset": "vault"}, "voters": 3, "learners": ["n4"]},
     "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
     "clients": [{"propose": {"every": "200ms", "ask": "leader"}}, {"read": {"every": "1s", "from": "74509ms"}}]}'
-check_harms "moments of service between stalls are no recovery" not-survived stalls \
-    '{"at": "21999ms", "for": "6s", "do": "disk-slow", "node": "leader", "fsync": "50ms"},
-    {"at": "45509ms", "for": "6s", "do": "disk-slow", "node": ["n2", "n3"], "fsync": "1500ms"}'
+for fsync in 1500ms 2000ms 2500ms; do
+    check_harms "moments of service between stalls are no recovery, with writes of $fsync" not-survived stalls \
+        '{"at": "21999ms", "for": "6s", "do": "disk-slow", "node": "leader", "fsync": "50ms"},
+        {"at": "45509ms", "for": "6s", "do": "disk-slow", "node": ["n2", "n3"], "fsync": "'$fsync'"}'
+done
 
 # ---- reruns belong to one seed ----
 
