@@ -159,7 +159,7 @@ const char *baseline_worst_regression_text(const struct baseline_check *check)
                                           [REASON_COPIES] = "acknowledgements",
                                           [REASON_FAILED_REQUESTS] = "client.failed_share",
                                           [REASON_UNLIKE_MODELS] = "preset",
-                                          [REASON_CUT_SHORT] = "max_events",
+                                          [REASON_CUT_SHORT] = "undecided runs",
                                           [REASON_WAITING] = "healthy_for"};
     const struct harm_comparison *harms = &check->change.harms;
     const struct comparison *c = check->change.deciding;

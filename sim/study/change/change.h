@@ -22,7 +22,7 @@ enum change_reason {
     REASON_COPIES,
     REASON_FAILED_REQUESTS, /* B would pass, but more of its requests fail */
     REASON_UNLIKE_MODELS,   /* only one side's preset leaves out a part of clients' waits */
-    REASON_CUT_SHORT,       /* B seems slower, but a limit ended A's runs during an outage */
+    REASON_CUT_SHORT,       /* B seems slower, but some of A's runs stopped in an outage */
     REASON_WAITING /* B would pass, but its wait for a healthy cluster may have improved a metric */
 };
 
