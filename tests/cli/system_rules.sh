@@ -39,7 +39,11 @@ expect "tune takes timers with which Consul would not start" 0 "$program" tune "
 holds "and does not keep them" says "consul raft_multiplier = 1"
 expect "tune takes Nomad with a stall to outlast" 0 "$program" tune "$crash" --seeds 1..20 --budget 20ms --jobs 1 \
     --set cluster.raft.preset=nomad --stall 1200ms
-holds "and raises its multiplier" says "nomad raft_multiplier = 2"
+holds "and raises its multiplier until the leader's lease outlasts it too" says "nomad raft_multiplier = 3"
+pause=(--set cluster.raft.preset=nomad --set expect=null --set duration=30s --objective 'leader_changes<=0' --seeds 1..20 --jobs 1
+    --set 'timeline=[{"at": {"uniform": ["15s", "16s"]}, "do": "pause", "node": "leader", "for": "1200ms"}]')
+expect "  which keeps the leader" 0 "$program" sweep "$crash" "${pause[@]}" --set raft_multiplier=3
+expect "  whereas the next lower one does not" 1 "$program" sweep "$crash" "${pause[@]}" --set raft_multiplier=2
 
 # ---- misconfigurations that start ----
 

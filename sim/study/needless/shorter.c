@@ -210,6 +210,8 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
 {
     uint64_t unit_ns = timer_unit_ns(timers);
     uint64_t least_ns = timer_least_ns(timers, timers->election_min);
+    if (timers->quorum_timeout)
+        least_ns = min_u64(least_ns, timer_least_ns(timers, timers->quorum_timeout));
     return least_ns -
            min_u64(least_ns, timers->heartbeat * unit_ns + slowest_link_p99_ns(scenario));
 }

@@ -41,8 +41,8 @@ const char *why_quick_checks_fail(const struct scenario *before, const struct sc
 
 /* Any host may pause for this long, for example for a garbage collection. */
 #define USUAL_PAUSE_NS (100 * NS_PER_MS)
-/* Returns how long a leader can pause before a follower times out, assuming that its next message
- * is slow. Returns 0 if there is no margin. */
+/* Returns how long a leader can pause before a follower times out or its own quorum timeout
+ * expires, assuming that its next message is slow. Returns 0 if there is no margin. */
 uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers);
 /* Returns true if `after` shortens a timeout, or if its timers tolerate a shorter leader pause than
  * those of `before`, as with less frequent heartbeats. Both pauses use the delays of `after`. */
