@@ -11,8 +11,8 @@ static const struct target_word words[] = {
     {"leader", "the running leader with the highest term", TARGET_LEADER},
     {"controller", "same as leader; the Raft leader is the active controller", TARGET_LEADER},
     {"follower",
-     "a random running follower, and a stand-by only if no voter is left; list it twice for two "
-     "different ones",
+     "a random running follower, and a broker or stand-by only if no voter is left; list it twice "
+     "for two different ones",
      TARGET_FOLLOWER},
     {"followers", "all running followers", TARGET_FOLLOWERS},
     {"candidate", "a random running candidate", TARGET_CANDIDATE},

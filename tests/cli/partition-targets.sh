@@ -22,6 +22,7 @@ hits()
     [ "$got" = "$1" ]
 }
 
+holds "a plain follower is a controller, and never a broker that does not vote" hits "n5 n6 n7" "$(crash '"follower"')"
 holds "a follower is any replica but the leader" hits "n2 n3" "$isolate_n3, $(crash '"partition-follower:t/0"')"
 holds "an ISR follower is never outside the ISR" hits n2 "$isolate_n3, $(crash '"isr-follower:t/0"')"
 holds "a non-ISR follower is never in it" hits n3 "$isolate_n3, $(crash '"non-isr-follower:t/0"')"
