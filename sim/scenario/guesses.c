@@ -33,7 +33,7 @@ static const struct guess guesses[] = {
      NULL},
     {GUESS_KEY, "zone rack region datacenter",
      "zones are declared in \"cluster\", as in \"zones\": {\"east\": [\"n1\", \"n2\"]}, and used "
-     "as in \"node\": \"zone:east\"",
+     "as in \"node\": \"zone:east\", or a client's \"at\": \"zone:east\"",
      NULL},
     {GUESS_KEY, "intra-zone inter-zone cross-zone inter-zone-latency cross-zone-latency",
      "set this in \"network\" for each pair of zones, as in \"links\": [{\"from\": \"zone:east\", "

@@ -136,8 +136,8 @@ static void print_health_wait(const struct page *page)
     uint64_t added_ns = page->report->run->cluster->health_wait.added_ns;
     if (added_ns)
         DOC_SAY(page->doc,
-                str("Waiting for a healthy cluster lengthened the run by %s. Shares and rates "
-                    "count the whole run, but divide by its length without that time.",
+                str("Waiting for a healthy cluster lengthened the run by %s. Events in that time "
+                    "count, but shares and rates are still based on the planned duration.",
                     str_span(added_ns)),
                 .gap = true);
     const struct wait_effects effects = wait_effects_of(page->report->run);
