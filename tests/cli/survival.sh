@@ -149,6 +149,11 @@ for fsync in 1500ms 2000ms 2500ms; do
         '{"at": "21999ms", "for": "6s", "do": "disk-slow", "node": "leader", "fsync": "50ms"},
         {"at": "45509ms", "for": "6s", "do": "disk-slow", "node": ["n2", "n3"], "fsync": "'$fsync'"}'
 done
+plan slow-disks '{"seed": 108, "duration": "50s", "network": {"latency": "1ms"}, "cluster": {"nodes": 3, "raft": {"preset": "vault"}},
+    "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "200ms", "ask": "leader"}}]}'
+check_harms "  also if the last stall is short" not-survived slow-disks \
+    '{"at": "20859ms", "for": "8s", "do": "disk-slow", "node": "all", "fsync": "1900ms"}'
+holds "  and the harm has the length of all of them" jq -en 'input | .harms[0].text | contains("9.51 s")' "$folder/out"
 
 # ---- reruns belong to one seed ----
 
