@@ -23,6 +23,7 @@ hits()
 }
 
 holds "a plain follower is a controller, and never a broker that does not vote" hits "n5 n6 n7" "$(crash '"follower"')"
+holds "  unless the action needs a broker" hits "n1 n2 n3" '{"at": "25s", "for": "12s", "do": "heartbeat-stop", "node": "follower"}'
 holds "a follower is any replica but the leader" hits "n2 n3" "$isolate_n3, $(crash '"partition-follower:t/0"')"
 holds "an ISR follower is never outside the ISR" hits n2 "$isolate_n3, $(crash '"isr-follower:t/0"')"
 holds "a non-ISR follower is never in it" hits n3 "$isolate_n3, $(crash '"non-isr-follower:t/0"')"

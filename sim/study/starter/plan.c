@@ -222,7 +222,7 @@ void move_leader_to(struct fault_plan *plan, const char *nodes)
     text_add(&plan->keys, "%s%s", entry, IF(*entry, ",\n"));
 }
 
-/* The target "follower" may also be a broker that does not vote, so such a cluster gets names. */
+/* The target "follower" can be a node that does not vote, so such a cluster gets names. */
 static bool needs_names_of_voters(const struct cluster_spec *given)
 {
     return count_all_nodes(given) > given->nodes;
