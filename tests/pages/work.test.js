@@ -114,6 +114,17 @@ for (const [kind, edit] of Object.entries({valid: VALID, invalid: INVALID, 'not 
     }
   });
 
+playgroundTest('a reload keeps an edit whose link reaches the address after the reload has begun', {}, async page => {
+  await replaceText(page, INVALID);
+  await page.evaluate(() => addEventListener('pagehide', () => {
+    const {draft} = JSON.parse(sessionStorage.getItem('raftsim-draft'));
+    sessionStorage.setItem('raftsim-draft', JSON.stringify({address: `${location.href}later`, draft}));
+    Storage.prototype.setItem = () => {};
+  }));
+  await page.reload();
+  assert.equal(await editorText(page), INVALID);
+});
+
 playgroundTest('a reload keeps a row private, and keeps the form without its file', {plain: true}, async page => {
   await page.locator('#show-cluster-test').click();
   await field(page, 'Voters').fill('5');

@@ -3,12 +3,15 @@
 
 const KEY = 'raftsim-draft';
 
-/* Removes the stored draft. Returns it if it was stored at the present address. */
+const wasReloaded = () => performance.getEntriesByType('navigation')[0]?.type === 'reload';
+
+/* Removes the stored draft. Returns it if it was stored at the present address, or before a reload. A reload
+ * keeps the old address if an edit's link arrives a moment too late. */
 export function takeDraft() {
   try {
     const {address, draft} = JSON.parse(sessionStorage.getItem(KEY)) ?? {};
     sessionStorage.removeItem(KEY);
-    return address === location.href ? draft : undefined;
+    return address === location.href || wasReloaded() ? draft : undefined;
   } catch {
     return undefined; // The browser may deny storage.
   }
