@@ -50,11 +50,17 @@ export async function clickAndSaveDownload(page, button) {
 }
 export const downloadScenario = async page => readFileSync(await clickAndSaveDownload(page, page.locator('#download')), 'utf8');
 
-/* Replaces the whole text in the playground's editor with the scenario. */
+async function pasteOverAll(page, box, text) {
+  await page.evaluate(copied => navigator.clipboard.writeText(copied), text);
+  await box.press('Control+a');
+  await page.keyboard.press('Control+v');
+}
+
+/* Replaces the whole text in the playground's editor with the scenario. It pastes, because the driver of Firefox
+ * imitates insertText by editing the DOM, which leaves an empty first line. */
 export async function replaceText(page, scenario) {
   await page.locator('.cm-content').click();
-  await page.keyboard.press('Control+a');
-  await page.keyboard.insertText(scenario);
+  await pasteOverAll(page, page.locator('.cm-content'), scenario);
 }
 
 /* Finds the text `old` with the editor's search, and types `words` in its place. `atOnce` makes that one undo step
@@ -92,8 +98,4 @@ export function native(scenario, command, ...flags) {
 export const field = (page, label) => page.locator(`#cluster-test [aria-label="${label}"]`);
 export const waitForState = (page, state) => page.locator(`#cluster-test [data-state=${state}]`).waitFor();
 
-export async function paste(page, text) {
-  await page.evaluate(copied => navigator.clipboard.writeText(copied), text);
-  await field(page, 'Settings file').press('Control+a');
-  await page.keyboard.press('Control+v');
-}
+export const paste = (page, text) => pasteOverAll(page, field(page, 'Settings file'), text);

@@ -133,7 +133,7 @@ playgroundTest('a link that is copied right after an edit waits until the edit i
     await page.locator('.cm-content').evaluate((content, words) => {
       const clipboardData = new DataTransfer();
       clipboardData.setData('text/plain', words);
-      content.dispatchEvent(new ClipboardEvent('paste', {clipboardData}));
+      content.dispatchEvent(Object.assign(new Event('paste'), {clipboardData})); // Firefox empties a script's ClipboardEvent.
       document.getElementById('copy').click();
     }, pasted);
     await page.locator('#message').getByText(answer).waitFor();
@@ -155,10 +155,11 @@ playgroundTest('an endless scenario shows progress, can be stopped, and leaves t
 playgroundTest('a long run reports each phase, and no stale time left', {}, async page => {
   await page.evaluate(() => { globalThis.setTimeout = () => 0; }); // A slow machine must not reach the time limit.
   const afterRecording = page.locator('#progress').evaluate(line => new Promise(resolve => {
-    let wasRecording = false;
+    let wasRecording = false, hasStarted = false;
     new MutationObserver(() => {
       const isRecording = /of .* recorded for the page/.test(line.textContent);
-      if ((wasRecording && !isRecording) || line.parentNode.hidden) resolve([wasRecording, line.textContent]);
+      hasStarted ||= !line.parentNode.hidden;
+      if ((wasRecording && !isRecording) || (hasStarted && line.parentNode.hidden)) resolve([wasRecording, line.textContent]);
       wasRecording = isRecording;
     }).observe(line.parentNode, {childList: true, subtree: true, attributes: true});
   }));
