@@ -17,7 +17,7 @@ for file in old/*/*.baseline; do
     cp "$old" "$new"
     expect "$file passes its untouched scenario" 0 check "$old" "${flags[@]}"
     every_nth_row 5 || continue
-    seeds=$(head -n 2 "$file" | tail -n 1 | jq -r .seeds)
+    seeds=$(grep -aoP '"seeds": ?"\K[^"]+' "$file" | head -n 1) # An old baseline is partly binary.
     "$program" baseline save "$new" --jobs 1 --seeds "$seeds" "${flags[@]}" >/dev/null
     flags+=(--set disk.fsync=150ms --seeds "$seeds") # with given seeds, the check adds none
     holds "  and judges a slow disk as a new baseline does" \
