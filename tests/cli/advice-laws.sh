@@ -1,8 +1,7 @@
 # Tests the laws of explain's table of reruns, on random incidents with and without topics.
 . tests/cli/lib/claims.sh
-at_full_speed || unset THOROUGH # The full size takes minutes even without the sanitizers.
 
 seeds=(62 63)
-! beyond_sample || seeds=(1 "$(few_or_all 20 200)")
+! at_full_speed || ! beyond_sample || seeds=(1 "$(few_or_all 20 200)")
 holds "a row's command reproduces it; an objective, other targets or a harmless fault remove no cure, and add no cause" \
     python3 -B tests/drawn/advice_laws.py "$program" "$folder/laws" "${seeds[@]}"

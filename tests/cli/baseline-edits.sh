@@ -1,6 +1,5 @@
 # Tests that no edit of the faults, and no other path to the user's code, switches a baseline off.
 . tests/cli/lib/libraries.sh
-at_full_speed || unset THOROUGH # The full size takes minutes even without the sanitizers.
 
 plan raft '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
   "clients": [{"propose": {"every": "200ms"}}], "sweep": {"seeds": "1..12"},

@@ -1,6 +1,5 @@
 # Tests that explain tells the part of the run that its verdict was measured in.
 . tests/cli/lib/claims.sh
-at_full_speed || unset THOROUGH # The full size takes minutes even without the sanitizers.
 
 explain() { "$program" explain "$folder/s.json" --runs 1 --jobs 1 "$@" >"$folder/out" 2>"$folder/err"; }
 raft() # keys of the scenario

@@ -1,6 +1,5 @@
 # Tests that every sentence of explain's default text about random Kafka runs is true, by checking it against the trace.
 . tests/cli/lib/claims.sh
-at_full_speed || unset THOROUGH # All scenarios take 5 CPU minutes even without the sanitizers.
 
 seeds=3
 ! beyond_sample || seeds=$(few_or_all 9 250)

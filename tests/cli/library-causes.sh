@@ -1,6 +1,5 @@
 # Tests `raftsim test` on a Raft library that has several bugs: one block per cause, and --accept for each kind of cause.
 . tests/cli/lib/libraries.sh
-at_full_speed || unset THOROUGH # The full size takes minutes even without the sanitizers.
 # Turn off leak detection, because raftsim never frees a node whose library has crashed.
 export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0
 

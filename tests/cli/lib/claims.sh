@@ -156,7 +156,7 @@ interrupted_by() { python3 "$interrupter" "$@"; } # ctrl-c, timeout or kill-work
 # `make cli-long` checks it, and `make asan-cli` does not check it a second time.
 at_full_speed() { [ -z "${SANITIZED-}" ]; }
 
-# Prints how many scenarios or seeds a search takes: the first number, or the second in `make release-check`.
+# Prints how many scenarios or seeds a search takes: the first number, or the second with THOROUGH=1.
 few_or_all() { if [ -z "${THOROUGH-}" ]; then echo "$1"; else echo "$2"; fi; }
 
 # Guards costly claims, which CI leaves out: `make cli-long` sets SAMPLE. Every other way to run a file checks them.
