@@ -147,6 +147,14 @@ plan bursts '{"seed": 2, "duration": "100s", "cluster": {"nodes": 3, "raft": {"p
 check "failures that come in bursts on a lossy link are a harm" '.failed > 0.07 and .harms == ["requests-failed"]' "$folder/bursts.json" ""
 check "  which a fault that holds nothing up does not excuse" '.harms == ["requests-failed"]' "$folder/bursts.json" \
     "$(at 1s clock-drift '"node": "n3", "ppm": 1')"
+for up in 1s 50s; do
+    check "  nor does a flap of 1 ms every $up" '.harms == ["requests-failed"]' "$folder/bursts.json" \
+        "$(at 1s flap '"from": "n1", "to": "n3", "down": "1ms", "up": "'$up'"')"
+done
+check "  nor does a longer flap, while its link is up" '.harms == ["requests-failed"]' "$folder/bursts.json" \
+    "$(at 1s flap '"from": "n1", "to": "n3", "down": "200ms", "up": "250s"')" --seed 8 --set duration=300s
+check "  nor does an old cut between two other nodes" '.failed > 0.2 and .harms == ["requests-failed"]' "$folder/bursts.json" \
+    "$(at 1s cut '"from": "n4", "to": "n5", "both": true')" --seed 7 --set duration=300s --set cluster.nodes=5
 plan chance '{"seed": 16, "duration": "300s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
     "network": {"latency": "1ms", "transport": "messages", "loss": 0.01}, "clients": [{"read": {"every": "100ms", "ask": "any"}, "timeout": "1s"}]}'
 check "  but a few rare ones that fall together by chance are not" '.failed > 0.01 and .harms == []' "$folder/chance.json" ""
