@@ -155,6 +155,18 @@ check "  nor does a longer flap, while its link is up" '.harms == ["requests-fai
     "$(at 1s flap '"from": "n1", "to": "n3", "down": "200ms", "up": "250s"')" --seed 8 --set duration=300s
 check "  nor does an old cut between two other nodes" '.failed > 0.2 and .harms == ["requests-failed"]' "$folder/bursts.json" \
     "$(at 1s cut '"from": "n4", "to": "n5", "both": true')" --seed 7 --set duration=300s --set cluster.nodes=5
+jq '.seed = 7 | .duration = "200s" | .clients[0].timeout = "30s"' "$folder/bursts.json" >"$folder/patient.json"
+check "  nor does a down phase that begins long after the request" '.harms == ["requests-failed"]' "$folder/patient.json" \
+    "$(at 1s flap '"from": "n2", "to": "n1", "down": "200ms", "up": "25s"')"
+plan rotating '{"seed": 2, "duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
+    "clients": [{"propose": {"every": "50ms", "ask": "any"}, "timeout": "60ms"}]}'
+flapping_follower() { at 5s flap '"node": "follower", "down": "'"$1"'", "up": "'"$2"'"'; } # down, up
+for down in 45ms 200ms; do
+    check "a flap of $down on one follower accounts for the requests that time out there" '.failed > 0.03 and .harms == []' \
+        "$folder/rotating.json" "$(flapping_follower $down 900ms)"
+done
+check "  and for its slow replies, which are no wait" '.slowest > 150 and .wait < 110' "$folder/rotating.json" \
+    "$(flapping_follower 90ms 2s)" --set 'clients[0].timeout=5s'
 plan chance '{"seed": 16, "duration": "300s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
     "network": {"latency": "1ms", "transport": "messages", "loss": 0.01}, "clients": [{"read": {"every": "100ms", "ask": "any"}, "timeout": "1s"}]}'
 check "  but a few rare ones that fall together by chance are not" '.failed > 0.01 and .harms == []' "$folder/chance.json" ""
