@@ -167,6 +167,12 @@ for down in 45ms 200ms; do
 done
 check "  and for its slow replies, which are no wait" '.slowest > 150 and .wait < 110' "$folder/rotating.json" \
     "$(flapping_follower 90ms 2s)" --set 'clients[0].timeout=5s'
+check "so does a down phase that outlasts many requests" '.failed > 0.2 and .harms == []' "$folder/rotating.json" \
+    "$(flapping_follower 10s 2s)" --seed 3
+check "so do brief ones that lose half of the messages" '.failed > 0.1 and .harms == []' "$folder/rotating.json" \
+    "$(flapping_follower 50ms 50ms)" --seed 1 --set 'clients[0].timeout=1s' --set network.transport=messages
+check "failures during each failover belong to that failover" '.failed > 0.3 and .harms == []' "$folder/rotating.json" "" \
+    --set 'chaos=[{"do": "disk-stall", "node": "leader", "for": "5s", "every": "6s"}]'
 plan chance '{"seed": 16, "duration": "300s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
     "network": {"latency": "1ms", "transport": "messages", "loss": 0.01}, "clients": [{"read": {"every": "100ms", "ask": "any"}, "timeout": "1s"}]}'
 check "  but a few rare ones that fall together by chance are not" '.failed > 0.01 and .harms == []' "$folder/chance.json" ""

@@ -24,6 +24,10 @@ hits()
 
 holds "a plain follower is a controller, and never a broker that does not vote" hits "n5 n6 n7" "$(crash '"follower"')"
 holds "  unless the action needs a broker" hits "n1 n2 n3" '{"at": "25s", "for": "12s", "do": "heartbeat-stop", "node": "follower"}'
+plan spares '{"seed": 3, "duration": "30s", "cluster": {"nodes": 5, "voters": 3, "raft": {"preset": "kraft-4.3"}},
+    "timeline": [{"at": "10s", "do": "add-node", "node": "follower"}]}'
+"$program" run "$folder/spares.json" --format json >"$folder/out"
+holds "  or adds a voter" json_has '.actions[0].nodes == ["n5"]'
 holds "a follower is any replica but the leader" hits "n2 n3" "$isolate_n3, $(crash '"partition-follower:t/0"')"
 holds "an ISR follower is never outside the ISR" hits n2 "$isolate_n3, $(crash '"isr-follower:t/0"')"
 holds "a non-ISR follower is never in it" hits n3 "$isolate_n3, $(crash '"non-isr-follower:t/0"')"
