@@ -176,8 +176,8 @@ playgroundTest('a draft is stored only while the page is hidden, and does not re
   assert.doesNotMatch(await stored(page), /durashun/);
   await asksBeforeLeaving(page);
   assert.doesNotMatch(await stored(page), /durashun/);
-  await page.addInitScript(link => { if (window === top) history.replaceState(null, '', link); }, linkTo(VALID));
-  await page.reload();
+  await page.goto('about:blank');
+  await page.goto(PAGE + linkTo(VALID));
   assert.equal(await editorText(page), VALID);
 });
 
