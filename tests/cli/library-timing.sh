@@ -93,7 +93,10 @@ expect "  and short timers do not end the run before it returns" 0 test_library 
 
 beyond_sample || exit 0
 build_library unsafe 's/^    append\(node, node->last \+ 1, &entry, 1\);/& node->match[node->start.id] = node->last;/'
-endless=("$program" test storm-of-cuts --runs 100000000 --jobs 1 --backend "$folder/libunsafe.so")
+# Followers often sync before the leader, so the first run already shows the bug.
+plan writer '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "100us"},
+    "disk": {"fsync": {"uniform": ["1ms", "10ms"]}}, "clients": [{"propose": {"every": "20ms"}}]}'
+endless=("$program" test "$folder/writer.json" --runs 100000000 --jobs 1 --backend "$folder/libunsafe.so")
 expect "an interrupted test exits with 130 after a broken rule" 130 interrupted_by ctrl-c "${endless[@]}"
 holds "  but says that it failed" judged FAIL interrupted committed-on-quorum
 expect "with that rule accepted, SIGTERM gives 143" 143 interrupted_by timeout "${endless[@]}" --accept committed-on-quorum
