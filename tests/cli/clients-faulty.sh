@@ -158,6 +158,13 @@ check "  nor does an old cut between two other nodes" '.failed > 0.2 and .harms 
 jq '.seed = 7 | .duration = "200s" | .clients[0].timeout = "30s"' "$folder/bursts.json" >"$folder/patient.json"
 check "  nor does a down phase that begins long after the request" '.harms == ["requests-failed"]' "$folder/patient.json" \
     "$(at 1s flap '"from": "n2", "to": "n1", "down": "200ms", "up": "25s"')"
+lossy_link='"from": "n2", "to": "n1"'
+check "a flap hides no slow reply between its down phases" "$counts_all and .slowest > 5000" "$folder/patient.json" \
+    "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "25s"')"
+check "  nor one that outlasts them by far" "$counts_all and .slowest > 5000" "$folder/patient.json" \
+    "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "4s"')"
+check "  and neither do short cuts" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+    --set 'chaos=[{"every": "4s", "do": "cut", "for": "200ms", '"$lossy_link"'}]'
 plan rotating '{"seed": 2, "duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
     "clients": [{"propose": {"every": "50ms", "ask": "any"}, "timeout": "60ms"}]}'
 flapping_follower() { at 5s flap '"node": "follower", "down": "'"$1"'", "up": "'"$2"'"'; } # down, up
