@@ -162,9 +162,29 @@ lossy_link='"from": "n2", "to": "n1"'
 check "a flap hides no slow reply between its down phases" "$counts_all and .slowest > 5000" "$folder/patient.json" \
     "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "25s"')"
 check "  nor one that outlasts them by far" "$counts_all and .slowest > 5000" "$folder/patient.json" \
-    "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "4s"')"
+    "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "1s"')"
 check "  and neither do short cuts" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
     --set 'chaos=[{"every": "4s", "do": "cut", "for": "200ms", '"$lossy_link"'}]'
+no_wait='.slowest > 3000 and .wait < 1500'
+patient=(--set duration=45s --set 'clients[0].timeout=30s')
+check "a short isolation hides no slow reply on a lossy link" "$counts_all and .slowest > 6000" $lossy \
+    "$(at 32s isolate '"node": "n1", "for": "200ms"')" "${patient[@]}"
+check "  nor does a long down phase whose backoff is over" "$counts_all and .slowest > 6000" $lossy \
+    "$(at 1s flap '"node": "n1", "down": "1s", "up": "25s"')" "${patient[@]}"
+check "  nor does a brief one that is over" "$counts_all and .slowest > 250" $lossy \
+    "$(at 1s flap '"node": "n1", "down": "50ms", "up": "12s"')" "${patient[@]}" --set 'network.links[0].loss=0.05'
+check "a short cut accounts for the replies that wait for TCP to resend" '.slowest > 1000 and .wait < 300' "$healthy" \
+    "$(at 15s isolate '"node": "n1", "for": "700ms"')"
+check "a link that is mostly down accounts for any slow reply" "$no_wait" "$healthy" \
+    "$(at 15s flap '"node": "follower", "down": "300ms", "up": "100ms", "for": "15s"')" "${patient[@]}" --set cluster.raft.preset=nats
+check "  and so does a long down phase, although the next one is short" "$no_wait" "$healthy" \
+    "$(at 1s flap '"node": "n1", "down": "7s", "up": "1s", "for": "9200ms"')" "${patient[@]}"
+snapshots=(--set 'cluster.raft.snapshot={"every": 2, "keep": 1, "size": "1MB", "restore": "5s"}')
+excuses_slowest='.slowest > 4500 and .wait < 3500'
+check "a long cut accounts for the snapshot that follows it" "$excuses_slowest" "$healthy" \
+    "$(at 15s isolate '"node": "n1", "for": "1s"')" "${patient[@]}" "${snapshots[@]}" --set network.transport=messages
+check "  and so does a short one with resets" "$excuses_slowest" "$healthy" \
+    "$(at 15s isolate '"node": "n1", "for": "900ms", "reset": true')" "${patient[@]}" "${snapshots[@]}"
 plan rotating '{"seed": 2, "duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
     "clients": [{"propose": {"every": "50ms", "ask": "any"}, "timeout": "60ms"}]}'
 flapping_follower() { at 5s flap '"node": "follower", "down": "'"$1"'", "up": "'"$2"'"'; } # down, up
