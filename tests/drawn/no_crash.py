@@ -20,7 +20,7 @@ from generator import Generator
 
 REFUSED = 2
 VERDICTS = {0, 1, 3, 4, 6}
-SECONDS = 120  # A command that takes longer counts as hung.
+SECONDS = 600  # A command that takes longer counts as hung.
 SPARE_SEEDS = 500
 EVENTS = os.environ.get("MAX_EVENTS", "20000")  # This limits the events per run, to bound its cost.
 

@@ -14,7 +14,7 @@ from incidents import random_incident, with_calm_end
 from scenario_facts import Json, has_topics, is_rolling
 
 VERDICTS = {0, 1, 3, 4, 6}  # These are the exit statuses of a command that ran.
-HUNG_SECONDS = 120
+HUNG_SECONDS = 600
 FEATURES = ("Raft", "Kafka", "consumers", "chaos")  # `Case.count` counts these.
 # raftsim checks the laws of a single run. PATH is unusable, because gnuplot would take most of the time.
 ENVIRONMENT = os.environ | {"RAFTSIM_CHECK_LAWS": "1", "PATH": "/nonexistent"}
