@@ -87,7 +87,14 @@ def names_fault_of_that_time(ctx: Context, words: str, at: Range) -> bool:
 
 @checks_sentence("the cluster was stalled for {d}")
 def stall_is_an_outage(ctx, length):
-    return any(length.contains(one.end - one.begin) for one in ctx.facts.outages)
+    """Checks the length against each outage, alone and with those that lead up to it without a gap."""
+    begins, end = [], None
+    for one in ctx.facts.outages:
+        begins = [*begins, one.begin] if one.begin == end else [one.begin]
+        end = one.end
+        if any(length.contains(end - begin) for begin in begins):
+            return True
+    return False
 
 
 @checks_sentence(r"there was term churn \({i} terms in {d}(?:, {i} with no winner)?")
