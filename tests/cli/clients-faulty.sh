@@ -165,6 +165,23 @@ check "  nor one that outlasts them by far" "$counts_all and .slowest > 5000" "$
     "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "1s"')"
 check "  and neither do short cuts" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
     --set 'chaos=[{"every": "4s", "do": "cut", "for": "200ms", '"$lossy_link"'}]'
+often() { echo 'chaos=[{"every": "2s", "do": "'"$1"'", '"$2"'}]'; } # action, other keys
+for fault in pause apply-stall disk-stall; do
+    check "  nor does a short $fault" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+        --set "$(often $fault '"node": "n2", "for": "100ms"')"
+done
+for fault in hold block-dial; do
+    check "  nor does a short $fault" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+        --set "$(often $fault '"from": "n2", "both": true, "for": "100ms"')"
+done
+check "  nor does a short delay" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+    --set "$(often delay '"from": "n2", "both": true, "add": "100ms", "for": "100ms"')"
+check "proposed commands hide no slow reply" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+    --set "$(often propose '"node": "n2"')"
+check "a reset hides no slow reply once the node has served the client again" "$counts_all and .slowest > 5000" \
+    "$folder/patient.json" "$(at 3s reset-connection '"from": "n2"')" --set duration=100s
+check "  nor does a restart hide the failures long after it" '.harms == ["requests-failed"]' "$folder/bursts.json" \
+    "$(at 3s restart '"node": "n2"')" --set 'network.links[0].loss=0.25'
 no_wait='.slowest > 3000 and .wait < 1500'
 patient=(--set duration=45s --set 'clients[0].timeout=30s')
 check "a short isolation hides no slow reply on a lossy link" "$counts_all and .slowest > 6000" $lossy \

@@ -46,8 +46,8 @@ class Request:
     node: str | None = None  # A Raft client sent it to this node.
     ended: float = inf
     ok: bool = False
-    # "A slow reply is no wait if another node answered a later request first, and a fault hit the slow node then or
-    # shortly before." The trace does not show which nodes a fault affected.
+    # "A slow reply is no wait if another node answered a later request first, during the slow node's allowance
+    # for a fault." The trace does not show which nodes a fault affected.
     maybe_overtaken: bool = False
     maybe_repaired: bool = False  # "A request counts as failed if it fails in the rerun."
     is_timed: bool = True  # This is false with acks=0, and if a default client's later command succeeded first.

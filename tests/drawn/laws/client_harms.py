@@ -120,7 +120,7 @@ def is_failing(requests: list[Request], failed: list[Request]) -> bool:
 
 
 def is_clearly_bad_round(case: Case, flow: Flow, requests: list[Request], time: Span) -> bool:
-    """Requests to faulty nodes count only if they "fail so at most of the voters that the client asked". The model does not
+    """Requests to faulty nodes count only if "most of the voters that the client asked fail so". The model does not
     follow membership, so it leaves that open for a cluster with learners or spare nodes."""
     failed = [one for one in requests if not one.ok and (one.led_since < inf or flow.kind == "produce")]
     if not any(one.ok for one in requests) or not is_failing(requests, failed):

@@ -48,7 +48,7 @@ def newly_met(before: Json, after: Json) -> Iterator[str]:
 
 def has_absent_node(scenario: Json) -> bool:
     """Returns whether a node is gone at the end, or is no member. A client that asks it waits again and again.
-    reports/methods.md: "A client that rotates keeps asking a faulty node"
+    reports/methods.md: "A rotating client keeps asking a faulty node"
     """
     return bool(actions_of(scenario) & {"destroy", "remove-node", "replace-node"})
 
