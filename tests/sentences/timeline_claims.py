@@ -86,9 +86,10 @@ def names_fault_of_that_time(ctx: Context, words: str, at: Range) -> bool:
 
 
 @checks_sentence("the cluster was stalled for {d}")
-def stall_is_an_outage(ctx, length):
+def stall_is_an_outage(ctx: Context, length: Range) -> bool:
     """Checks the length against each outage, alone and with those that lead up to it without a gap."""
-    begins, end = [], None
+    begins: list[int] = []
+    end = None
     for one in ctx.facts.outages:
         begins = [*begins, one.begin] if one.begin == end else [one.begin]
         end = one.end
