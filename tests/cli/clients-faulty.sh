@@ -176,8 +176,16 @@ for fault in hold block-dial; do
 done
 check "  nor does a short delay" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
     --set "$(often delay '"from": "n2", "both": true, "add": "100ms", "for": "100ms"')"
+check "  nor does a short loss" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+    --set "$(often loss '"from": "n2", "both": true, "probability": 0.5, "for": "100ms"')"
 check "proposed commands hide no slow reply" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
     --set "$(often propose '"node": "n2"')"
+check "  nor does a longer election timeout" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+    --set "$(often set-timeout '"node": "n2", "to": "9s"')"
+check "  nor does an action that changes nothing" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+    --set "$(often add-node '"node": "n2"')"
+check "  nor does a short drift" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
+    --set "$(often clock-drift '"node": "n2", "ppm": 500000, "for": "300ms"')"
 check "a reset hides no slow reply once the node has served the client again" "$counts_all and .slowest > 5000" \
     "$folder/patient.json" "$(at 3s reset-connection '"from": "n2"')" --set duration=100s
 check "  nor does a restart hide the failures long after it" '.harms == ["requests-failed"]' "$folder/bursts.json" \
@@ -192,6 +200,8 @@ check "  nor does a brief one that is over" "$counts_all and .slowest > 250" $lo
     "$(at 1s flap '"node": "n1", "down": "50ms", "up": "12s"')" "${patient[@]}" --set 'network.links[0].loss=0.05'
 check "a short cut accounts for the replies that wait for TCP to resend" '.slowest > 1000 and .wait < 300' "$healthy" \
     "$(at 15s isolate '"node": "n1", "for": "700ms"')"
+check "a short delay accounts for a reply as slow as the time that it adds" '.slowest > 3000 and .wait < 2000' "$healthy" \
+    "$(at 15s delay '"from": "n1", "both": true, "add": "3s", "for": "500ms"')" "${patient[@]}"
 check "a link that is mostly down accounts for any slow reply" "$no_wait" "$healthy" \
     "$(at 15s flap '"node": "follower", "down": "300ms", "up": "100ms", "for": "15s"')" "${patient[@]}" --set cluster.raft.preset=nats
 check "  and so does a long down phase, although the next one is short" "$no_wait" "$healthy" \
@@ -202,6 +212,10 @@ check "a long cut accounts for the snapshot that follows it" "$excuses_slowest" 
     "$(at 15s isolate '"node": "n1", "for": "1s"')" "${patient[@]}" "${snapshots[@]}" --set network.transport=messages
 check "  and so does a short one with resets" "$excuses_slowest" "$healthy" \
     "$(at 15s isolate '"node": "n1", "for": "900ms", "reset": true')" "${patient[@]}" "${snapshots[@]}"
+plan backoff '{"seed": 1, "duration": "130s", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "network": {"latency": "1ms"},
+    "clients": [{"propose": {"every": "100ms", "ask": "any"}, "timeout": "120s"}]}'
+check "a long cut accounts for a link that still backs off when the leader moves to it" "$no_wait" "$folder/backoff.json" \
+    "$(at 14s transfer '"to": "n2"'), $(at 20s cut '"from": "n1", "to": "n2", "both": true, "for": "54s"'), $(at 86s transfer '"to": "n2"')"
 plan rotating '{"seed": 2, "duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
     "clients": [{"propose": {"every": "50ms", "ask": "any"}, "timeout": "60ms"}]}'
 flapping_follower() { at 5s flap '"node": "follower", "down": "'"$1"'", "up": "'"$2"'"'; } # down, up
