@@ -9,7 +9,7 @@
 #include "raft/must.h"
 
 /* Of the program: stands in stores and reports. */
-#define RAFTSIM_VERSION "2.0.0"
+#define RAFTSIM_VERSION "2.1.0-dev"
 
 #define NS_PER_US UINT64_C(1000)
 #define NS_PER_MS UINT64_C(1000000)
