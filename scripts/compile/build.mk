@@ -23,6 +23,16 @@ archive  := $(filter archive.h,$(found))
 left_out := $(if $(io),$(no_io),$(with_io)) sim/logs/$(if $(archive),no_archive,archive).c
 libs     := $(searched) $(or $(STATIC_LIBS),-lcjson -lsqlite3 -lyaml -lexpat -lz $(if $(io),$(io_libs)) \
                 $(if $(archive),-larchive) $(if $(filter __APPLE__,$(compiler)),-liconv)) -lm
+# Loading SQLite, OpenSSL, and libarchive with its libxml2, ICU and libstdc++, takes longer than most runs. So raftsim
+# links them statically, unless SHARED=1 is given or the user supplies libraries.
+archives := $(if $(SHARED)$(STATIC_LIBS)$(searched)$(filter -L%,$(LDFLAGS)),,$(notdir $(wildcard $(shell \
+                for name in sqlite3 ssl archive nettle lzma bz2; do $(CC) -print-file-name=lib$$name.a; done 2>/dev/null))))
+if_all    = $(if $(filter-out $(archives),$(1:%=lib%.a)),,$(1) $(2))
+embedded := $(strip $(call if_all,sqlite3) $(if $(io),$(call if_all,ssl,crypto)) \
+                $(if $(archive),$(call if_all,archive nettle lzma bz2)))
+# libarchive needs zstd, and so does Debian 13's OpenSSL.
+zstd     := -Wl,--as-needed -l:libzstd.so.1
+static_libs := $(if $(embedded),$(embedded:%=-l:lib%.a) $(filter-out $(embedded:%=-l%),$(libs)) $(zstd))
 
 # ---- objects ----
 
@@ -100,18 +110,22 @@ compile   = $(common) $(group_flags) $(if $(WERROR),-Werror)
 object    = $(compile) -pipe -MMD -MP -c -o $@ $<
 linker   := $(CC) $(CFLAGS) $(hot_flags) $(PROFILE) $(LDFLAGS)
 link      = $(linker) -o $@ $(filter %.o,$^) $(LDLIBS) $(libs)
+# Only a link shows whether the static libraries need others. If it fails, the shared ones are used.
+link_static = if $(linker) -o $@ $(filter %.o,$^) $(LDLIBS) $(static_libs) 2>$@.log; then cat $@.log >&2; \
+                else $(link) && echo '  using shared libraries, which start more slowly: see $@.log'; fi
+link_raftsim = $(if $(static_libs),$(link_static),$(link))
 
 # $(BUILD)/flags/NAME stores the value of NAME_command and is rewritten when that value changes, so that everything that
 # depends on the file is rebuilt.
 compile_command := $(common) $(foreach group,$(groups),$(group): $($(group)_flags))
-link_command    := $(linker) $(LDLIBS) $(libs) $(product)
+link_command    := $(linker) $(LDLIBS) $(libs) $(static_libs) $(product)
 define remember
 ifneq ($$(strip $$($(1)_command)),$$(shell cat $(BUILD)/flags/$(1) 2>/dev/null))
 $(BUILD)/flags/$(1): FORCE
 endif
 endef
 # Do not rebuild for changed flags in a plain `make install`: sudo and packagers do not repeat the build's flags.
-given    := $(filter command,$(foreach name,CC CFLAGS CPPFLAGS LDFLAGS OPTIMIZE,$(origin $(name))))
+given    := $(filter command,$(foreach name,CC CFLAGS CPPFLAGS LDFLAGS OPTIMIZE SHARED,$(origin $(name))))
 ifneq ($(goals)$(given),install)
 $(foreach name,compile link,$(eval $(call remember,$(name))))
 endif
@@ -134,14 +148,14 @@ linking   = $(if $(V),,$(announce))
 
 $(addprefix $(BUILD)/,raftsim fast/raftsim unit conformance replay): $(BUILD)/flags/link
 $(BUILD)/raftsim: $(product)
-	$(linking)$(link)
+	$(linking)$(link_raftsim)
 # fast/raftsim is for tests that repeat many runs. It uses sanitizers, except in the objects that take the most CPU
 # time.
 busiest  := $(call below,raft) $(call objects,sim/cluster/*.c) \
             $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 $(BUILD)/fast/raftsim: $(filter-out $(busiest),$(product)) $(busiest:$(BUILD)/%=build/same/clang-O3/%)
 	@mkdir -p $(@D)
-	$(linking)$(link)
+	$(linking)$(link_raftsim)
 $(BUILD)/unit: $(library) $(call borrowed,$(unit))
 	$(linking)$(link) $(shell pkg-config --libs check)
 $(BUILD)/conformance: $(call below,raft) $(conform)

@@ -106,6 +106,23 @@ else
     echo "skipped: a build with libuv1-dev and libssl-dev"
 fi
 
+# Succeeds if the program in the folder "optional" loads the shared libarchive.
+loads_libarchive() { ldd optional/raftsim | grep libarchive; }
+# Writes a program that calls this function of libarchive.
+call_libarchive() { printf '#include <archive.h>\nint main(void) { return %s(archive_read_new()); }\n' "$1" >sim/main.c; }
+if ! ls /usr/lib/*/lib{archive,nettle,lzma,bz2}.a &>/dev/null; then
+    echo "skipped: a build with a static libarchive"
+else
+    call_libarchive archive_read_support_format_zip_streamable
+    expect "a program that reads zip files is built" 0 make_and_run_optional
+    expect "  and starts without loading libarchive" 1 loads_libarchive
+    make_and_run_optional SHARED=1 &>/dev/null
+    holds "  unless SHARED=1 is given" loads_libarchive
+    call_libarchive archive_read_support_format_xar
+    expect "a program is built although the static libarchive needs another library" 0 make_and_run_optional
+    holds "  with the shared one" loads_libarchive
+fi
+
 cat >Makefile <<'END'
 good: ; @echo 2 passed, 0 failed
 empty: ; @echo skipped: no input

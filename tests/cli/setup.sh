@@ -30,7 +30,7 @@ while read -r manager command; do
     expect "setup knows $manager" 0 run_setup </dev/null
     holds "  and installs what is missing, no more" was_called "$manager $command"
 done <<'END'
-apt-get install -y --no-install-recommends libyaml-dev gnuplot-nox fonts-dejavu-core libarchive-dev
+apt-get install -y --no-install-recommends libyaml-dev gnuplot-nox fonts-dejavu-core libarchive-dev nettle-dev liblzma-dev libbz2-dev
 dnf install -y libyaml-devel gnuplot-minimal dejavu-sans-fonts libarchive-devel
 apk add yaml-dev gnuplot font-dejavu libarchive-dev
 END
@@ -68,6 +68,7 @@ write_stub apt-get 'echo "no network"; exit 100'
 expect "an installation that fails is an error" 1 run_setup
 holds "  with the manager's reason" complained "no network"
 make_fake_system apt-get 0 "$required archive.h" && write_stub gnuplot '' && write_stub find 'echo DejaVuSans.ttf'
+write_stub cc "case \$1 in -print-file-name=*) echo '$bin/cc' ;; *) echo $required archive.h ;; esac"
 expect "a system that has everything" 0 run_setup
 holds "  calls no package manager" test ! -e "$folder/calls"
 expect "the outside crate needs more" 0 run_setup outside-crate
