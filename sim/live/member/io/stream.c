@@ -47,7 +47,7 @@ static uv_stream_t *socket_of(struct stream *stream)
 static void on_timer_closed(uv_handle_t *timer)
 {
     struct stream *stream = timer->data;
-    tls_free(stream->tls);
+    tls_delete(stream->tls);
     free(stream->in.data);
     free(stream->out.data);
     free(stream);

@@ -142,7 +142,7 @@ struct tls *tls_new(const struct credentials *credentials, bool dials)
     return tls;
 }
 
-void tls_free(struct tls *tls)
+void tls_delete(struct tls *tls)
 {
     SSL_free(tls->ssl);
     free(tls);

@@ -31,7 +31,7 @@ enum tls_status {
 /* Creates one end of a connection. If `dials` is true, this end is the TLS client, and its first
  * handshake bytes are ready to send at once. */
 struct tls *tls_new(const struct credentials *credentials, bool dials);
-void tls_free(struct tls *tls);
+void tls_delete(struct tls *tls);
 
 /* Processes bytes from the network, and appends the decrypted data to `plain`. */
 enum tls_status tls_receive(struct tls *tls, const void *bytes, size_t size, struct bytes *plain);
