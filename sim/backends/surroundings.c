@@ -12,15 +12,16 @@
 
 static const int signals[SURROUNDING_SIGNALS] = {SIGINT, SIGTERM, SIGPIPE, SIGALRM};
 
-/* Identifies the file behind a descriptor. Ignores pipes other than the standard streams: they
- * belong to users' programs, which raftsim may restart during a run. The descriptor
- * SURROUNDING_FILES stands for the current directory. */
+/* Identifies the file behind a descriptor. Ignores pipes and sockets other than the standard
+ * streams: they lead to users' programs and their supervisors, which raftsim may restart during a
+ * run. The descriptor SURROUNDING_FILES stands for the current directory. */
 static struct surrounding_file identify_file(int descriptor)
 {
     struct stat status;
     bool open =
         descriptor < SURROUNDING_FILES ? fstat(descriptor, &status) == 0 : stat(".", &status) == 0;
-    if (!open || (descriptor > STDERR_FILENO && S_ISFIFO(status.st_mode)))
+    if (!open ||
+        (descriptor > STDERR_FILENO && (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode))))
         return (struct surrounding_file){0};
     return (struct surrounding_file){status.st_dev, status.st_ino};
 }

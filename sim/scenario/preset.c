@@ -58,6 +58,15 @@ static const struct preset_groups groups[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
+/* The systems that can keep a voter from leading. No system inherits a row. */
+static const struct roles {
+    const char *systems;
+    bool arbiters; /* a voter can also go without a log */
+} roles[] = {
+#define ROLES(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
 /* The shortest election timeout that the system's documentation allows. */
 static const struct floor {
     const char *systems;
@@ -166,6 +175,14 @@ const char *preset_group_unit(const char *preset)
 {
     const struct preset_groups *row = preset_groups_of(preset);
     return row ? row->unit : NULL;
+}
+
+bool preset_has_role(const char *preset, bool arbiter)
+{
+    for (size_t i = 0; preset && i < countof(roles); i++)
+        if (preset_is_of(roles[i].systems, preset))
+            return roles[i].arbiters || !arbiter;
+    return !preset;
 }
 
 uint32_t preset_least_round_trips(const char *preset)

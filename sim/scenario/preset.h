@@ -89,6 +89,8 @@ const struct preset_groups *preset_groups_of(const char *preset);
 /* What has a Raft group of its own in this system, such as "region"; NULL: the system has one
  * group. `preset` may be NULL. */
 const char *preset_group_unit(const char *preset);
+/* Returns true if the system has arbiters, or else voters that never lead. `preset` may be NULL. */
+bool preset_has_role(const char *preset, bool arbiter);
 /* The system's documentation asks for an election timeout of at least so many round trips; 0: it
  * sets no such floor. `preset` may be NULL. */
 uint32_t preset_least_round_trips(const char *preset);

@@ -1,3 +1,4 @@
+#define _XOPEN_SOURCE 700 /* for realpath; NOLINT */
 #include "sim/show/output.h"
 
 #include <inttypes.h>
@@ -5,6 +6,9 @@
 #include <string.h>
 
 #include "sim/base/file.h"
+#include "sim/base/input.h"
+#include "sim/base/paths.h"
+#include "sim/base/scan.h"
 #include "sim/scenario/settings.h"
 
 #define ROW(name) &output_##name,
@@ -33,23 +37,47 @@ const char *report_replay(const struct report *report)
                report->run->seed, report->flags);
 }
 
-char *golden_path(const struct scenario *scenario)
+static const char *find_golden(const struct scenario *scenario)
 {
-    return copy_text(str("tests/golden/%s.txt", str_file_name(scenario->given_name)));
+    const char *here = str("tests/golden/%s.txt", str_file_name(scenario->given_name));
+    char folder[PATH_MAX];
+    bool has_folder = !input_is_descriptor(scenario->file) && realpath(scenario->file, folder);
+    for (char *slash; has_folder && (slash = strrchr(folder, '/'));) {
+        *slash = '\0';
+        const char *path = str("%s/%s", folder, here);
+        if (file_mode(path))
+            return path_is_same(path, here) ? here : path;
+    }
+    return file_mode(here) ? here : NULL;
 }
 
-enum golden golden_compare(const struct report *report, uint64_t *accepted)
+struct golden golden_read(const struct scenario *scenario, const struct settings *settings)
 {
-    char *path = golden_path(report->run->scenario);
-    char *text = file_text(path);
-    uint64_t seed = 0;
-    int version = 0;
-    bool read = text && sscanf(text, "seed %" SCNu64 " trace %" SCNx64 " hash %d", &seed, accepted,
-                               &version) == 3;
-    free(text);
-    free(path);
-    if (!read || seed != report->run->seed || version != TRACE_HASH_VERSION ||
-        settings_change_runs(report->settings))
-        return GOLDEN_NONE;
-    return *accepted == report->run->trace_hash ? GOLDEN_SAME : GOLDEN_DIFFERS;
+    struct golden golden = {.path = settings_change_runs(settings) ? NULL : find_golden(scenario)};
+    if (!golden.path)
+        return golden;
+    struct text text = {0};
+    struct error error;
+    bool is_text = input_read(golden.path, INT_MAX, &text, &error);
+    golden.text = str("%s", text_of(&text));
+    text_close(&text);
+    const char *name = str_escaped(golden.path), *conflict = strstr(golden.text, "<<<<<<<");
+    uint64_t seed;
+    int version;
+    if (!is_text)
+        golden.refusal = str("%s", error.text);
+    else if (conflict)
+        golden.refusal = str("%s:%u:1: this golden has conflict markers", name,
+                             scan_spot(golden.text, (size_t)(conflict - golden.text)).line);
+    else if (sscanf(golden.text, "seed %" SCNu64 " trace %" SCNx64 " hash %d", &seed,
+                    &golden.trace_hash, &version) != 3)
+        golden.refusal = str("%s:1:1: this golden %s; save it again with run --format golden", name,
+                             *golden.text ? "has no trace hash" : "is empty");
+    else if (version != TRACE_HASH_VERSION || seed != scenario->seed)
+        golden.warning =
+            str("%s was not compared, because it is of another %s; save it again", name,
+                version != TRACE_HASH_VERSION ? "version of the trace hash" : "seed");
+    else
+        golden.applies = true;
+    return golden;
 }

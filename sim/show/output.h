@@ -54,10 +54,15 @@ const char *report_command(const struct report *report, const char *command);
 /* Returns the whole command that gives this run again; of a live run, one like it. */
 const char *report_replay(const struct report *report);
 
-/* Where the accepted run of this plan is kept: tests/golden/NAME.txt; the caller frees it. */
-char *golden_path(const struct scenario *scenario);
-enum golden { GOLDEN_NONE, GOLDEN_SAME, GOLDEN_DIFFERS };
-/* Compares with the accepted run; none: not kept for this plan, seed or version of the hash. */
-enum golden golden_compare(const struct report *report, uint64_t *accepted);
+/* The accepted run of a scenario's own seed: tests/golden/NAME.txt, in the scenario's folder or the
+ * nearest above it, or else in the current folder. */
+struct golden {
+    const char *path, *text;
+    const char *refusal, *warning; /* why it is unreadable, or else does not apply; or NULL */
+    bool applies;
+    uint64_t trace_hash;
+};
+/* Returns {0} if there is no such file, or if the settings change the runs. */
+struct golden golden_read(const struct scenario *scenario, const struct settings *settings);
 
 #endif

@@ -40,7 +40,8 @@ write_variant none 'del(.objectives)'
 for metric in partition.failover_ms partition.total_ms partition.acked_ms failover_ms@late; do
     expect "$metric counts a stuck leader" 1 sweep none --objective "$metric<=20s"
 done
-for metric in failover.total_ms 'partition[crash].total_ms' failover_ms@early; do
+expect "the controller's failovers cannot tell" 6 sweep none --objective 'failover.total_ms<=20s'
+for metric in 'partition[crash].total_ms' failover_ms@early; do
     expect "$metric does not" 0 sweep none --objective "$metric<=20s"
 done
 write_variant crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
@@ -109,7 +110,7 @@ write_variant outlasting '.timeline[0].at = "52s" | del(.timeline[0].for)'
 check_merge_of_stored_runs outlasting 1
 expect "report misses it too" 1 "$program" report hung-plain.db --objective 'failover_ms<=20s' --out page
 expect "so does a partition's metric" 1 "$program" merge hung-plain.db --objective 'partition.total_ms<=20s'
-expect "but not one that ignores stuck leaders" 0 "$program" merge hung-plain.db --objective 'failover.total_ms<=20s'
+expect "the controller's failovers cannot tell here either" 6 "$program" merge hung-plain.db --objective 'failover.total_ms<=20s'
 expect "a mean counts the stuck leader too" 1 "$program" merge hung-plain.db --objective 'partition.total_ms.mean<=20s'
 expect "and is met if no leader was stuck" 0 "$program" merge isolate-plain.db --objective 'partition.total_ms.mean<=20s'
 

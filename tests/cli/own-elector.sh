@@ -98,3 +98,8 @@ sed -i 's/heard > self.timeout/heard > 1.3 * self.timeout/' "$folder/mine.py"
 expect "which a slower build fails" 1 "$program" baseline check "$folder/down.json" "${mine[@]}"
 cp $example "$folder/mine.py"
 expect "compare gives it to one side" 6 "$program" compare "$folder/down.json" --with-elector "$folder/mine.py" --runs 3 --strict
+
+"${CC:-cc}" -shared -fPIC -o "$folder/minimal.so" examples/own-raft/minimal.c
+plan both '{"duration": "5s", "cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 1}]}'
+expect "an elector that restarts for each seed does not disturb the guard of a Raft library" 0 \
+    "$program" sweep "$folder/both.json" --backend "$folder/minimal.so" --elector $example --runs 3 --jobs 1

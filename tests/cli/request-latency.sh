@@ -93,7 +93,7 @@ is_amber() # raftsim's arguments
 {
     check "$1: a maximum of means is amber" 0 "page['light'] == 'amber' and suggested_metric == '$latency'" \
         "$@" --objective 'produce.latency_ms.max<=1m'
-    check "$1: so is the controller alone" 0 "page['light'] == 'amber' and suggested_metric == 'failover_ms'" \
+    check "$1: the controller alone is undecided" 6 "suggested_metric == 'failover_ms'" \
         "$@" --objective 'failover.outage_ms<=1s'
 }
 is_amber run "$kafka"

@@ -93,6 +93,39 @@ sed -i '1s/ raftsim .*//' tests/golden/split-vote.txt
 expect "a golden of an older release fails too" 1 "$program" test split-vote.json
 tells "and says that it is older" "accepted with an earlier raftsim"
 
+golden=kept/tests/golden/plain.txt
+mkdir -p kept/tests/golden kept/in/depth
+echo '{"duration": "3s", "seed": 4, "cluster": {"nodes": 3}}' >kept/in/depth/plain.json
+"$program" run kept/in/depth/plain.json --format golden >accepted
+sed '1s/trace [0-9a-f]*/trace 1/' accepted >other
+test_kept() { "$program" test kept/in/depth/plain.json "$@"; }
+for encode in cat "sed 1s/^/\xef\xbb\xbf/" "iconv -t UTF-16" 'sed s/$/\r/'; do
+    $encode <other >$golden
+    expect "a golden above the scenario is compared, after $encode" 1 test_kept
+    tells "  line by line" "The summaries are identical"
+    $encode <accepted >$golden
+    expect "  and passes if it is of this run" 0 test_kept
+done
+cp other tests/golden/plain.txt
+expect "the golden above the scenario comes before that of the current folder" 0 test_kept
+rm $golden
+expect "  which counts if there is no other" 1 test_kept
+: >$golden
+expect "an empty golden is refused" 2 test_kept
+tells "  by name" "plain.txt:1:1: this golden is empty"
+expect "  but not by run, whose output may be that file" 0 "$program" run kept/in/depth/plain.json
+expect "  nor if settings change the run" 0 test_kept --set duration=2s
+{ head -n 1 accepted && echo '<<<<<<< HEAD'; } >$golden
+expect "a golden with conflict markers is refused" 2 test_kept
+tells "  with their line" "plain.txt:2:1: this golden has conflict markers"
+iconv -t UTF-16BE accepted >$golden
+expect "so is one that is no text" 2 test_kept
+for change in 's/hash [0-9]*/hash 99/' 's/seed 4/seed 5/'; do
+    sed "1$change" other >$golden
+    expect "a golden of another hash version or seed does not fail: $change" 0 test_kept --strict
+    holds "  but warns" judged WARN "plain.txt was not compared"
+done
+
 mkdir -p many/deep
 cp held.json many/b.json
 cp slow.json nobody.json refused.json many

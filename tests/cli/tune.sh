@@ -99,7 +99,7 @@ tune "a disk whose writes hold the leader for up to 2 s" 0 $plan "${brief[@]}" \
     --set 'clients=[{"propose": {"every": "100ms"}}]' \
     --set 'disk={"fsync": {"mixture": [[0.97, "8ms"], [0.03, {"uniform": ["300ms", "2s"]}]]}, "blocks": "node"}'
 holds "asks for timeouts that outlast them" says_like "^WARN .*The nearest is election timeout [2-5]-"
-holds "on the condition that hosts do not stall for longer" says "provided that no host stalls for"
+holds "on the condition that hosts do not stall for longer" says_like "provided that no host stalls for more than [1-4][.0-9]* s"
 "$program" new --rtt 300ms --preset etcd-3.5 >"$folder/new.json"
 tune "a scenario made by raftsim new" 0 "$folder/new.json" --set 'objectives={}' "${brief[@]}" --format json
 holds "gets ten round trips, although its delays are placeholders" json "

@@ -90,7 +90,7 @@ holds "explain does not blame unresponsive members if all respond" lacks "unresp
 
 plan five '{"duration": "20s", "cluster": {"nodes": 5, "arbiters": ["n4", "n5"], "raft": {"preset": "etcd"}},
  "clients": [{"propose": {"every": "100ms", "ask": "any"}, "timeout": "1s"}], "strict": true,
- "timeline": [{"at": "5s", "do": "crash", "node": ["n4", "n5"]}]}'
+ "expected_harms": ["wrong-model"], "timeline": [{"at": "5s", "do": "crash", "node": ["n4", "n5"]}]}'
 five() { "$program" run "$folder/five.json" "$@"; }
 expect "three members write without their two arbiters, which no client asks" 0 five
 expect "  but each of the three is needed" 1 five --set 'timeline[0].node=n3'
@@ -106,6 +106,22 @@ expect "so does a stall of a follower's disk" 0 "$program" sweep "$folder/five.j
 expect "a rolling restart does not wait for an arbiter's log" 0 five --set cluster.nodes=7 --set duration=45s \
     --set 'cluster.arbiters=["n1"]' \
     --set 'timeline=[{"at": "5s", "do": "stop", "node": "each:node", "every": "5s", "for": "1s", "healthy_for": "0s"}]'
+
+# ---- roles that a system lacks ----
+
+plan calm '{"duration": "30s", "cluster": {"nodes": 3}}'
+while read -r preset role status; do
+    expect "$role with the preset $preset exits with $status" "$status" "$program" run "$folder/calm.json" \
+        --set cluster.raft.preset="$preset" --set "cluster.$role=[\"n3\"]" </dev/null
+done <<'END'
+hashicorp arbiters 0
+mongodb arbiters 0
+keeper never_lead 0
+keeper arbiters 6
+etcd arbiters 6
+consul never_lead 6
+END
+tells "  and says why" "consul has no voters that never lead"
 
 # ---- refusals ----
 

@@ -424,9 +424,15 @@ static const struct decision objectives[] = {
     {"only the controller, while partitions failed",
      BROKER_DIES OBJECTIVES("'failover.total_ms': '<= 5s', 'leader_changes': '<= 1', "
      "'availability': '>= 50%', 'outage.longest_ms': '<= 5s', 'failover_ms': '<= 15s'"),
-     "objectives: met no controller failover, but see failover_ms; "
+     "status: 6 | objectives: undecided*, but see failover_ms; "
      "met 0, but see partition.leader_changes; met * %, but see client.unserved_ms; "
      "met *, but see failover_ms; met * s"},
+    {"a limit on the terms of the controller's failovers tests nothing either",
+     BROKER_DIES OBJECTIVES("'failover.terms': '<= 2'"),
+     "status: 6 | objectives: undecided*"},
+    {"but one on their number does",
+     BROKER_DIES OBJECTIVES("'failover.total_ms.count': '== 0'"),
+     "status: 0 | objectives: met*"},
     {"a failed request exceeds every limit",
      WAITS_10S OBJECTIVES("'request.latency_ms': '<= 1min'"),
      "status: 1 | objectives: missed requests failed"},
@@ -523,7 +529,7 @@ static const struct decision objectives_of_partitions[] = {
      "status: 1 | objectives: missed never ended"},
     {"but none on the controller's",
      T1_DOWN_FOR_EVER OBJECTIVES("'failover.total_ms': '<= 60s'"),
-     "status: 1 | objectives: met no controller failover, but see failover_ms"},
+     "status: 1 | objectives: undecided*, but see failover_ms"},
     {"a first leader that never comes misses it too",
      KAFKA("20s") TIMELINE(AT("0s", "crash", ON_BROKERS))
      OBJECTIVES("'failover_ms': '<= 60s', 'partition.total_ms': '<= 60s'"),

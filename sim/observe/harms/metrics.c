@@ -27,7 +27,7 @@ static const struct metric metrics[] = {
     [STEPS] = {"steps.unfinished",
                "operator actions that failed or are still in progress when the run ends",
                UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
-    [TOPICS] = {"topics.wrong_model", "topics under a system that has one Raft group per partition",
+    [TOPICS] = {"topics.wrong_model", "topics, or a voter's role, that the system lacks",
                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [MEMBERS] = {"members.lost",
                  "running servers that lost their membership without an operator's action, and "

@@ -432,15 +432,18 @@ static cJSON *some_voters(const struct scenario *cluster, uint64_t first, uint64
  */
 static void put_roles(struct draft *draft)
 {
-    enum { ROLES_EVERY = 6 };
+    enum { ROLES_EVERY = 2 }; /* of the clusters whose system has roles */
     struct dice dice = {chance_draw(~draft->dice.key, UINT32_MAX), 0};
     uint64_t voters = raft_set_count(&draft->cluster.members.voters);
     const struct raft_backend *backend = &draft->cluster.nodes[1].backend;
     if (!dice_once_in(&dice, ROLES_EVERY) || voters < 2 || backend->build ||
-        options_of(draft)->protocol != RAFT_ORDINARY)
+        options_of(draft)->protocol != RAFT_ORDINARY ||
+        !preset_has_role(draft->cluster.preset, false))
         return;
     uint64_t may_lead = dice_between(&dice, 1, voters - 1);
-    uint64_t with_log = dice_between(&dice, may_lead, voters);
+    uint64_t with_log = preset_has_role(draft->cluster.preset, true)
+                            ? dice_between(&dice, may_lead, voters)
+                            : voters;
     const char *fallback = dice_once_in(&dice, 2) ? "catch-up" : "stand-in";
     offer_option(draft, "never_lead_fallback",
                  cJSON_CreateString(with_log > may_lead ? fallback : "wait"));

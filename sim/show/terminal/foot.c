@@ -66,11 +66,12 @@ static void all_commands(const struct page *page)
 static void full_foot(const struct page *page)
 {
     const struct run *run = page->report->run;
-    uint64_t accepted = 0;
-    enum golden golden = golden_compare(page->report, &accepted);
+    const struct golden golden = golden_read(run->scenario, page->report->settings);
+    bool compares = golden.applies && run->seed == run->scenario->seed;
     doc_print(page->doc, "\nseed %" PRIu64 "   trace %016" PRIx64 "%s%s   %s%s\n", run->seed,
-              run->trace_hash, IF(golden == GOLDEN_SAME, " = golden"),
-              IF(golden == GOLDEN_DIFFERS, " (golden: %016" PRIx64 ")", accepted),
+              run->trace_hash, IF(compares && golden.trace_hash == run->trace_hash, " = golden"),
+              IF(compares && golden.trace_hash != run->trace_hash, " (golden: %016" PRIx64 ")",
+                 golden.trace_hash),
               str_counted(run->events, "event"),
               IF(!doc_is_narrow(page->doc), ", %s", str_span_ms(run->wall_ms)));
     all_commands(page);

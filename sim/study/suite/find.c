@@ -9,6 +9,7 @@
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/output.h"
 #include "sim/study/sides/runs.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/files.h"
@@ -163,6 +164,12 @@ static void add_file(struct suite *suite, const char *path, bool in_folder, bool
         set_aside(one, path, SUITE_SKIPPED, "this cluster.nodes leaves no spare node to add");
         return;
     }
+    const struct golden golden = golden_read(scenario, suite->settings);
+    if (golden.refusal) {
+        set_aside(one, path, SUITE_REFUSED, golden.refusal);
+        return;
+    }
+    one->golden_warning = golden.warning ? copy_text(golden.warning) : NULL;
     if (suite->runs > 0) {
         scenario->seeds_given = true;
         scenario->sweep_first = suite->first_seed;

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/file.h"
 #include "sim/stored/origin.h"
 #include "sim/study/suite/parts.h"
 
@@ -77,9 +76,10 @@ static void note_other_version(const char *accepted, struct doc *doc)
                 .indent = 4);
 }
 
-void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc)
+void suite_write_change(const struct suite *suite, const struct report *report,
+                        const struct golden *golden, struct doc *doc)
 {
-    char *path = golden_path(report->run->scenario), *accepted = file_text(path), *now = NULL;
+    char *now = NULL;
     size_t size = 0;
     FILE *stream = open_memstream(&now, &size);
     must(stream != NULL);
@@ -90,13 +90,9 @@ void suite_write_change(const struct suite *suite, const struct report *report, 
         doc,
         "    All checks passed, but this run differs from the accepted run:\n    trace %016" PRIx64
         " does not match %s\n",
-        report->run->trace_hash, path);
-    if (accepted) {
-        note_other_version(accepted, doc);
-        write_difference(accepted, now, doc);
-    }
-    write_commands(suite, report, path, doc);
+        report->run->trace_hash, golden->path);
+    note_other_version(golden->text, doc);
+    write_difference(golden->text, now, doc);
+    write_commands(suite, report, golden->path, doc);
     free(now);
-    free(accepted);
-    free(path);
 }

@@ -421,6 +421,8 @@ const char *suite_case_body(const struct suite *suite, const struct suite_case *
     }
     DOC_SAY(&doc, one->veto, .indent = 4);
     DOC_SAY(&doc, one->unguarded, .indent = 4);
+    if (one->kind != SUITE_GOLDEN_OUTDATED) /* otherwise it is the verdict */
+        DOC_SAY(&doc, one->golden_warning, .indent = 4);
     DOC_SAY(&doc, one->upgrade, .indent = 4);
     for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
         doc_print(&doc, "    %.*s\n", (int)strcspn(line, "\n"), line);

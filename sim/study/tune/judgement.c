@@ -48,7 +48,7 @@ static const char *chosen_timers(const struct tune *tune)
                   heartbeat_words(&now->timers)),
                IF(flaw_passes(chosen->flaw) && !tune_ignores_pauses(tune->scenario),
                   ", provided that no host stalls for more than %s",
-                  str_duration(tune->demands.stall_ns)));
+                  str_duration(chosen->tolerated_pause_ns / NS_PER_MS * NS_PER_MS)));
 }
 
 static const char *broken_runs(const struct tune *tune)
