@@ -1,41 +1,46 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-/* The brokers that lost their disk or page cache. To avoid false reports, this rule counts such a
- * broker as a holder of every record: the broker may have held the record before the loss. */
-struct losses {
-    struct raft_set brokers;
-};
+/* A broker may lose its disk or page cache while its fetch is on its way to the leader. So `stored`
+ * keeps the end of each replica's log at a crash, until the running broker truncates that log. */
+static void note_stored_records(uint64_t *stored, const struct cluster_state *cluster,
+                                const struct record *record)
+{
+    const struct replica_list *held = &brokers_of(cluster)->items[record->node].held;
+    const struct replica *first = replica_at(brokers_of(cluster), 0, 0);
+    for (size_t i = 0; record->kind == RECORD_CRASHED && i < held->count; i++)
+        stored[held->items[i] - first] =
+            max_u64(stored[held->items[i] - first], held->items[i]->end);
+    if (record->kind == RECORD_TRUNCATED && cluster->nodes[record->node]->running)
+        stored[broker_replica(cluster, record->node, (uint32_t)record->index) - first] = 0;
+}
 
-/* Counts the replicas in the bit mask that hold the records described by `promise`. A broker that
- * lost its disk or page cache counts too, because it may have held them. */
-static uint32_t count_replicas_with_records(const struct losses *losses,
+/* Counts the replicas in the bit mask that hold the records of `promise`, or lost them at a crash.
+ */
+static uint32_t count_replicas_with_records(const uint64_t *stored,
                                             const struct cluster_state *cluster, uint32_t partition,
                                             uint16_t replicas, const struct promise *promise)
 {
-    const struct metadata_layout *layout = &cluster->scenario->layout;
+    stored += (size_t)partition * cluster->scenario->layout.stride;
     const struct replica *first = replica_at(brokers_of(cluster), partition, 0);
     uint32_t count = 0;
     for (; replicas; replicas &= (uint16_t)(replicas - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(replicas);
         count += promise_kept(&first[position], promise) ||
-                 raft_set_has(&losses->brokers, metadata_replica(layout, partition, position));
+                 (first[position].end < promise->end && promise->end <= stored[position]);
     }
     return count;
 }
 
 /* Checks that at least min_insync_replicas brokers hold the records below a raised high watermark.
- * Chronik is exempt, because it reads that setting but never enforces it. Also notes the brokers
- * that lose their disk or page cache. */
+ * Chronik is exempt, because it reads that setting but never enforces it. */
 static void check_high_watermark_replication(void *state, const struct cluster_state *cluster,
                                              const struct record *record)
 {
-    struct losses *losses = state;
-    if (record->kind == RECORD_CACHE_LOST ||
-        (record->kind == RECORD_STARTED && record->detail == START_WIPED))
-        raft_set_add(&losses->brokers, record->node);
-    if (record->kind != RECORD_HIGH_WATERMARK)
+    if (record->kind != RECORD_HIGH_WATERMARK) {
+        note_stored_records(state, cluster, record);
         return;
+    }
     uint32_t partition = (uint32_t)record->index;
     const struct metadata_partition *known =
         &brokers_of(cluster)->items[record->node].metadata.partitions[partition];
@@ -46,7 +51,7 @@ static void check_high_watermark_replication(void *state, const struct cluster_s
     struct promise promise =
         promise_of(broker_replica(cluster, record->node, partition), record->node, record->value);
     uint32_t holders =
-        count_replicas_with_records(losses, cluster, partition, known->replicas, &promise);
+        count_replicas_with_records(state, cluster, partition, known->replicas, &promise);
     if (holders < least)
         cluster_break(
             cluster, invariant_committed_by_min_insync.name, record->node, 0,
@@ -62,7 +67,8 @@ const struct invariant invariant_committed_by_min_insync = {
     .source = "Kafka, Partition.java: maybeIncrementLeaderHW; KIP-966",
     .of_topics = true,
     .needs = KNOWS_REPLICAS,
-    .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_STARTED, RECORD_CACHE_LOST),
-    .state_size = sizeof(struct losses),
+    .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_CRASHED, RECORD_TRUNCATED),
+    .state_size = sizeof(uint64_t),
+    .rows = row_per_replica,
     .observe = check_high_watermark_replication,
 };

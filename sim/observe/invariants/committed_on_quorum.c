@@ -61,7 +61,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 const struct invariant invariant_committed_on_quorum = {
     .name = "committed-on-quorum",
-    .help = "every committed entry is on disk on a quorum of nodes",
+    .help = "a quorum of nodes had each committed entry on disk when they acknowledged it",
     .source = "Raft paper, section 5.4; etcd's QuorumLogInv",
     .needs = KNOWS_LOGS | KNOWS_DISKS,
     .kinds = KINDS(RECORD_COMMITTED),

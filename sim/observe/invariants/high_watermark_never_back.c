@@ -2,11 +2,6 @@
 #include "sim/observe/judge/promise.h"
 
 /* The state holds each replica's last high watermark, at [partition * stride + position]. */
-static size_t row_per_replica(const struct cluster_state *cluster)
-{
-    return (size_t)cluster->scenario->layout.partition_count * cluster->scenario->layout.stride;
-}
-
 static void judge(const struct cluster_state *cluster, const struct record *record, uint64_t before)
 {
     uint32_t partition = (uint32_t)record->index;

@@ -51,16 +51,23 @@ static bool replaces(const struct cluster_state *cluster, const struct raft_writ
     return *term != before;
 }
 
+uint64_t disk_term(const struct cluster_state *cluster, uint32_t node, uint64_t index)
+{
+    const struct disk *disk = &cluster->nodes[node]->disk;
+    uint64_t term = index > disk->log.last    ? 0
+                    : index < disk->log.first ? ledger_entry(cluster->ledger, index).term
+                                              : log_term(&disk->log, index);
+    for (size_t i = 0; i < disk->lied_count; i++)
+        replaces(cluster, &disk->lied[i].write, index, &term);
+    return term;
+}
+
 /* If one write cuts the entry off and a later one restores it, a crash may come between them: then
  * the disk does not hold it. */
 bool disk_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index, uint64_t term)
 {
     const struct disk *disk = &cluster->nodes[node]->disk;
-    uint64_t now = index > disk->log.last    ? 0
-                   : index < disk->log.first ? ledger_entry(cluster->ledger, index).term
-                                             : log_term(&disk->log, index);
-    for (size_t i = 0; i < disk->lied_count; i++)
-        replaces(cluster, &disk->lied[i].write, index, &now);
+    uint64_t now = disk_term(cluster, node, index);
     if (now != term)
         return false;
     for (size_t i = 0; i < disk->count; i++) {
@@ -309,6 +316,7 @@ void chains_open(const struct cluster_state *cluster)
     struct chains *chains = cluster->observers->chains;
     make_logs(chains, cluster->node_count);
     map_clear(&chains->entries);
+    map_clear(&chains->stored_at_crash);
     chains->committed_last = chains->forgotten = 0;
     chains->committer_count = 0;
     chains->fresh_from = 1;
@@ -330,6 +338,7 @@ void chains_close(struct observers *observers)
     free(chains->committed);
     free(chains->committers);
     map_close(&chains->entries);
+    map_close(&chains->stored_at_crash);
     free(chains);
     observers->chains = NULL;
 }

@@ -61,6 +61,8 @@ struct chains {
     size_t committer_count, committer_room;
     uint64_t committed_last;
     uint64_t fresh_from; /* the last `committed` record made these new: from here to the last */
+    /* Kept by quorum.c: (node, term) -> the term's last index on the node's disk at a crash. */
+    struct map stored_at_crash;
 };
 
 /* Subscribes; before the invariants, which look at what it keeps. */
@@ -79,6 +81,8 @@ struct committed committed_at(const struct cluster_state *cluster, uint64_t inde
  * valid until the log changes. */
 const struct raft_members *members_at(const struct cluster_state *cluster, uint32_t node,
                                       uint64_t index);
+/* The term of the entry at an index on a node's disk, or 0. A lying disk's writes count. */
+uint64_t disk_term(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 /* Is the entry of this index and term on a node's disk, and will it still be there when all pending
  * writes are done? Writes that a disk falsely reported as durable count as durable. */
 bool disk_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index, uint64_t term);

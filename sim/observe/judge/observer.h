@@ -39,6 +39,11 @@ static inline size_t row_per_node(const struct cluster_state *cluster)
     return cluster->node_count + 1U;
 }
 
+static inline size_t row_per_replica(const struct cluster_state *cluster)
+{
+    return (size_t)cluster->scenario->layout.partition_count * cluster->scenario->layout.stride;
+}
+
 size_t invariant_count(void);
 const struct invariant *invariant_at(size_t index);
 /* Does it judge this plan? */

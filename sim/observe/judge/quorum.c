@@ -3,12 +3,36 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/health.h"
 
+static bool was_stored_at_crash(const struct cluster_state *cluster, uint32_t node, uint64_t index,
+                                uint64_t term)
+{
+    const uint64_t *last = map_find(&chains_of(cluster)->stored_at_crash, node, term);
+    return last && index <= *last;
+}
+
+/* Notes the uncommitted entries on a crashing node's disk, which may be erased before the leader
+ * counts them. A lying disk must be read at its first lost write, before it drops its entries. */
+static void note_stored_entries(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
+{
+    struct chains *chains = state;
+    const struct node_state *node = cluster->nodes[record->node];
+    if (record->kind == RECORD_WRITE_LOST &&
+        !(node->disk.lied_count && node->disk.lied[0].write.ticket == record->value))
+        return;
+    for (uint64_t index = chains->logs[node->id].last; index > chains->committed_last; index--) {
+        uint64_t term = disk_term(cluster, node->id, index);
+        if (term && !was_stored_at_crash(cluster, node->id, index, term))
+            *map_put(&chains->stored_at_crash, node->id, term, 0) = index;
+    }
+}
+
 struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
     struct raft_set holders = {{0}};
     uint64_t term = node_entry(cluster->nodes[node], index).term;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (disk_holds(cluster, id, index, term))
+        if (disk_holds(cluster, id, index, term) || was_stored_at_crash(cluster, id, index, term))
             raft_set_add(&holders, id);
     return holders;
 }
@@ -67,10 +91,14 @@ static void track_configuration_change(void *state, const struct cluster_state *
     log->configured = node->view->configured;
 }
 
-void quorum_subscribe_to_config_changes(const struct cluster_state *cluster)
+void quorum_subscribe(const struct cluster_state *cluster)
 {
-    if (cluster_knows(cluster, KNOWS_LOGS | KNOWS_DISKS))
-        cluster_subscribe(cluster, KINDS(RECORD_MEMBERS, RECORD_STARTED),
-                          (struct subscription){.observe = track_configuration_change,
-                                                .state = cluster->observers->chains});
+    struct chains *chains = cluster->observers->chains;
+    if (!cluster_knows(cluster, KNOWS_LOGS | KNOWS_DISKS))
+        return;
+    cluster_subscribe(
+        cluster, KINDS(RECORD_MEMBERS, RECORD_STARTED),
+        (struct subscription){.observe = track_configuration_change, .state = chains});
+    cluster_subscribe(cluster, KINDS(RECORD_CRASHED, RECORD_WRITE_LOST),
+                      (struct subscription){.observe = note_stored_entries, .state = chains});
 }
