@@ -218,6 +218,13 @@ static const char *harm_text(const struct timeline *timeline, enum harm_id id, s
         return str("For %s, %s applied no entries", str_span(stalls.length_ns),
                    name_of(explain, stalls.node));
     }
+    const struct fault_query stop = {.during = timespan_at(part.time.to_ns),
+                                     .node = node,
+                                     .effects = EFFECT(KILLS) | EFFECT(SHUTS_DOWN)};
+    if (id == HARM_followers_behind && run->account.signs[id].ended_ns)
+        return str("From here on, %s kept going down%s before it had caught up",
+                   name_of(explain, node),
+                   because_of_fault_text(explain, fault_find(explain->cluster, stop)));
     if (id == HARM_followers_behind)
         return node ? str("From here on, %s was behind in applying committed entries",
                           name_of(explain, node))

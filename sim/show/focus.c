@@ -152,9 +152,9 @@ static struct focus focus_on_harm(const struct run *run, enum harm_id id)
     const char *words = account_harm_text(run, id);
     uint64_t now_ns = run->cluster->now_ns;
     struct focus focus = {.from_ns = sign.began_ns, .to_ns = sign.ended_ns};
+    const struct interval state = harm_state_time(&view, &sign);
     if (harm_at(id)->kind == HARM_STATE)
-        focus =
-            (struct focus){.from_ns = now_ns - min_u64(now_ns, sign.length_ns), .to_ns = now_ns};
+        focus = (struct focus){.from_ns = state.from_ns, .to_ns = state.to_ns};
     bool of_leader = id == HARM_no_leader || (id == HARM_long_outage && !sign.subject);
     if (of_leader && harm_spans_several_outages(&view, &sign))
         focus = focus_on_symptoms(

@@ -6,6 +6,7 @@
  * compressed log (the ledger). The last SHARE_LAG entries stay in its own log, where slow followers
  * get them without decompression. */
 enum { SHARE_EVERY = 4096, SHARE_LAG = 1024 };
+#define ALREADY_DURABLE UINT64_MAX /* in place of a write's ticket */
 
 /* Reports to a leader whether its snapshot arrived, like etcd's ReportSnapshot. Backends whose
  * followers fetch need no report. */
@@ -95,15 +96,6 @@ static void set_next_check_index(struct node *node)
     snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot_index(node));
 }
 
-void snapshots_init_node(const struct world *world, struct node *node)
-{
-    node->snapshots =
-        (struct snapshots){.index = node->state.disk.durable.first - 1,
-                           .begun_ns = world->state.now_ns,
-                           .share_at = node->state.backend.share ? SHARE_EVERY : UINT64_MAX};
-    set_next_check_index(node);
-}
-
 /* Records that snapshot I/O loads the node's disk for the next `takes_ns`, which slows log
  * syncs. */
 static void mark_disk_busy(struct world *world, struct node *node, uint64_t takes_ns)
@@ -129,6 +121,24 @@ static void begin_snapshot_io(struct world *world, struct node *node, uint64_t t
     if (takes_ns > 0)
         queue_push(&world->queue, node->snapshots.ready_ns,
                    (struct event){.kind = EVENT_SNAPSHOT, .node = node->state.id});
+}
+
+void snapshots_init_node(struct world *world, struct node *node)
+{
+    /* A snapshot that was stored but not yet restored at the crash must be restored again. */
+    bool restores = node->state.incarnation > 1 && node->snapshots.restoring &&
+                    node->snapshots.index < node->state.disk.durable.first &&
+                    node->state.host.snapshot.restore_ns && !node->state.host.restore_blocks;
+    node->snapshots =
+        (struct snapshots){.index = node->state.disk.durable.first - 1,
+                           .begun_ns = world->state.now_ns,
+                           .share_at = node->state.backend.share ? SHARE_EVERY : UINT64_MAX};
+    if (restores) {
+        node->snapshots.restoring = ALREADY_DURABLE;
+        node->apply_waits = true;
+        begin_snapshot_io(world, node, node->state.host.snapshot.restore_ns);
+    }
+    set_next_check_index(node);
 }
 
 void snapshots_handle_applied(struct world *world, struct node *node)
@@ -203,7 +213,8 @@ bool snapshots_try_finish_restore(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
     if (world->state.now_ns < snapshots->ready_ns || node->state.holds > 0 || node->state.blocked ||
-        node->state.disk.durable_ticket < snapshots->restoring)
+        (snapshots->restoring != ALREADY_DURABLE &&
+         node->state.disk.durable_ticket < snapshots->restoring))
         return false;
     snapshots->restoring = 0;
     world_emit(world, (struct record){.kind = RECORD_SNAPSHOT_RESTORED,

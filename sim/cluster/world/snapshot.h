@@ -10,7 +10,7 @@
 #include "sim/cluster/world/world.h"
 
 /* Initializes the snapshot state of a node that has just started from its disk. */
-void snapshots_init_node(const struct world *world, struct node *node);
+void snapshots_init_node(struct world *world, struct node *node);
 /* Copies newly applied entries to the log that all nodes share, and starts a snapshot if one is
  * due. Call it when the node's applied index reaches snapshots.due. */
 void snapshots_handle_applied(struct world *world, struct node *node);

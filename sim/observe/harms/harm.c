@@ -240,8 +240,8 @@ uint32_t harms_that_lengthen(const struct metric *metric)
 
 struct interval harm_state_time(const struct harm_view *view, const struct harm_sign *sign)
 {
-    uint64_t now_ns = view->cluster->now_ns;
-    return (struct interval){now_ns - min_u64(now_ns, sign->length_ns), now_ns};
+    uint64_t end_ns = sign->ended_ns ? sign->ended_ns : view->cluster->now_ns;
+    return (struct interval){end_ns - min_u64(end_ns, sign->length_ns), end_ns};
 }
 
 struct run_part harm_part(enum harm_id id, const struct harm_view *view,

@@ -41,8 +41,8 @@ struct harm_sign {
     /* how many rules were violated, records lost, etc.; 0 if the harm is absent */
     uint64_t count;
     uint64_t length_ns; /* how long the harm has lasted, if it has a duration */
-    /* The period that the harm's description refers to. Unset for a HARM_STATE, which lasts until
-     * now, and for a harm that counts separate events. */
+    /* The period that the harm's description refers to. Unset for a harm that counts separate
+     * events. A HARM_STATE has only `ended_ns`, and only if it is over. */
     uint64_t began_ns, ended_ns;
     uint32_t subject; /* the node, partition or client to report; encoded per harm */
     /* Total time lost to the harm. If long-outage cost more time, this harm is reported as less
@@ -189,7 +189,7 @@ uint32_t harms_parse_below_long_outage(const char *names);
  * two, even in a run that does not have that outage harm. */
 #define OUTAGE_DETAILS (HARM_BIT(not_survived) | HARM_BIT(records_dropped))
 
-/* Returns the period of a HARM_STATE, which lasts until now. */
+/* Returns the period of a HARM_STATE, which lasts until now unless it has `ended_ns`. */
 struct interval harm_state_time(const struct harm_view *view, const struct harm_sign *sign);
 /* Returns the time that the timeouts allow for noticing and replacing a failed leader. For a
  * partition, this includes the time that the controller needs to expire a broker's session. */

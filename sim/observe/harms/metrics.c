@@ -49,8 +49,8 @@ static const enum harm_id ids[ROWS] = {[RULES] = HARM_safety,
                                        [TOPICS] = HARM_wrong_model,
                                        [MEMBERS] = HARM_membership_lost};
 
-/* Returns the count of the harm that metric `row` measures, or 0 while the condition is still of
- * ordinary length. The row OPEN instead gives the length of the current leader outage, however
+/* Returns the count of the harm that metric `row` measures, or 0 if the condition is over or still
+ * of ordinary length. The row OPEN instead gives the length of the current leader outage, however
  * short. There is no value if the harm cannot be fully checked. */
 static struct value harm_metric_value(const void *state, const struct measures *measures,
                                       uint32_t row, const struct period *period)
@@ -62,7 +62,7 @@ static struct value harm_metric_value(const void *state, const struct measures *
     struct harm_sign result = harm_detect(ids[row], &view);
     if (row == OPEN)
         return value_ms(result.length_ns);
-    return value_of(harm_is_present(&result) ? (double)result.count : 0);
+    return value_of(harm_is_present(&result) && !result.ended_ns ? (double)result.count : 0);
 }
 
 static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,

@@ -15,8 +15,7 @@ static void note_stored_records(uint64_t *stored, const struct cluster_state *cl
         stored[broker_replica(cluster, record->node, (uint32_t)record->index) - first] = 0;
 }
 
-/* Counts the replicas in the bit mask that hold the records of `promise`, or lost them at a crash.
- */
+/* Counts the replicas in the bit mask that hold the promised records, or lost them at a crash. */
 static uint32_t count_replicas_with_records(const uint64_t *stored,
                                             const struct cluster_state *cluster, uint32_t partition,
                                             uint16_t replicas, const struct promise *promise)

@@ -117,11 +117,13 @@ bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
 {
     /* Some harms are always excused. A missing leader and its effects are excused if a fault began
      * too late for the "heal" action to end it. Unserved clients are excused if they stopped
-     * sending early. Lagging followers are excused if faults still affect them. */
+     * sending early. Lagging followers are excused if faults still affect them, or kept restarting
+     * them. */
     return is_always_excused(id) ||
            (harm_ends_with_its_fault(cluster, id) && is_leaderless_after_late_fault(cluster)) ||
            (id == HARM_clients_unserved && !clients_send_until_run_ends(cluster->scenario)) ||
-           (id == HARM_followers_behind && do_faults_explain_lag(cluster, sign));
+           (id == HARM_followers_behind &&
+            (sign->ended_ns || do_faults_explain_lag(cluster, sign)));
 }
 
 uint32_t harms_not_explained_by_faults(const struct run *run)

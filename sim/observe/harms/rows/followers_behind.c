@@ -64,10 +64,17 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
 
 /* Finds lagging followers, and sets cost_ns to the length of the lag. A longer leader outage is
  * then reported as the more serious harm. A follower that skipped committed entries is damaged
- * permanently, so its harm gets cost_ns 0, which means "do not compare by length". */
+ * permanently, so its harm gets cost_ns 0, which means "do not compare by length". If no
+ * follower lags now, finds a voter whose catch-ups were interrupted earlier. */
 static struct harm_sign detect_followers_behind(const struct harm_view *view)
 {
     struct harm_sign result = find_lagging_followers(view);
+    const struct catch_up *loop = find_restart_loop(measures_catch_ups(view->measures));
+    if (loop && !harm_is_present(&result))
+        result = (struct harm_sign){.count = 1,
+                                    .length_ns = loop->end_ns - loop->series_ns,
+                                    .ended_ns = loop->end_ns,
+                                    .subject = loop->node};
     result.cost_ns = result.count && !result.permanent ? max_u64(result.length_ns, 1) : 0;
     return result;
 }
@@ -76,6 +83,11 @@ static const char *describe_followers_behind(const struct harm_view *view,
                                              const struct harm_sign *result)
 {
     const struct catch_up *catch_up = find_open_catch_up(view);
+    const struct catch_up *loop = find_restart_loop(measures_catch_ups(view->measures));
+    if (result->ended_ns)
+        return str("%s began %s in %s, and went down before it finished any",
+                   node_name(view->cluster, loop->node), str_counted(loop->interrupted, "catch-up"),
+                   str_span(result->length_ns));
     if (catch_up)
         return catch_up_text(view->cluster, catch_up);
     if (result->permanent)
@@ -96,9 +108,10 @@ const struct harm harm_followers_behind = {
     .name = "followers-behind",
     .title = "followers that do not catch up or apply",
     .predicate = "had followers that did not catch up or apply entries",
-    .help = "at the end of the run, a member is connected to the leader but has not caught up. It "
-            "still needs a snapshot, or receives or applies committed entries more than an "
-            "election timeout late",
+    .help =
+        "at the end of the run, a member is connected to the leader but has not caught up. It "
+        "still needs a snapshot, or receives or applies committed entries more than an "
+        "election timeout late. Or a voter began three catch-ups in a row without finishing one",
     .metric = "followers.behind",
     .kind = HARM_STATE,
     /* Finding every lagging follower needs the nodes' Raft logs. Without them, only a follower that
