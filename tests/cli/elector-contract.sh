@@ -1,6 +1,7 @@
 # Tests that each rule of the elector contract catches a planted bug, and that valid election policies pass.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/elector_mistakes.sh
+. tests/cli/lib/elector_policies.sh
 example=examples/own-elector/elector.py
 
 # Checks that a planted bug breaks the expected rule.
@@ -75,6 +76,12 @@ expect "several commands may be proposed again as soon as they are dropped" 0 "$
 expect "an operator's unclean request counts as unclean only if the ISR is passed over" 0 "$program" run \
     scenarios/elector/elector-operator-prefers-lagging-replica.json --elector $example --set 'expect={"partition.unclean": "== 0"}'
 expect "no elector has to replace a leader whose disk hangs" 0 "$program" test --preset kraft --only hung-disk --runs 2 --elector $example
+
+for elector in elector:highest-id stream:highest-id elector:balanced stream:balanced {elector,stream}:{last-replica,lowest-id}; do
+    expect "the suite passes $elector, which chooses other leaders" 0 "$program" test scenarios/elector \
+        --runs "$(few_or_all 1 8)" --elector "$(write_elector_with_policy "${elector%:*}" "${elector#*:}")"
+    [ "$elector" != stream:highest-id ] || beyond_sample || break
+done
 
 # ---- brokers without sessions ----
 
