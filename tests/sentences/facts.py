@@ -95,7 +95,7 @@ class Facts:
     @cached_property
     def outages(self):
         """Returns the periods without a working leader, beginning with the startup election. If the lost leader resumes
-        for only an instant, one outage and two both fit the trace. They count as two if that instant is in `splits`."""
+        only while a client waits, one outage and two both fit the trace. They count as two if the later is in `splits`."""
         outages = [Outage(0)]
         for record in self.records["serving"]:
             last, at = outages[-1], record["at_ns"] - record["ago_ns"]
@@ -106,12 +106,23 @@ class Facts:
                     outages.pop()
             elif record["node"]:  # One working leader directly followed another.
                 outages.append(Outage(at, at, record["node"], record["term"]))
-            elif resumed and at <= last.end and at not in self.splits:
+            elif resumed and at not in self.splits and (at <= last.end or self.client_waited(last, at)):
                 outages[-1] = Outage(last.begin)
             else:
                 outages.append(Outage(at))
         outages[-1].end = min(outages[-1].end, self.end)
         return outages
+
+    def client_waited(self, outage, until):
+        """Returns whether a client sent a request before the outage ended, and had no success from then to `until`."""
+        succeeded = {one["call"] for one in self.records["answered"] if one["outcome"] == "ok" and one["at_ns"] < until}
+        waiting = {}  # This has the first request of each kind that a client has sent since its last success.
+        for one in self.records["called"]:
+            if one["call"] in succeeded:
+                waiting.pop((one["client"], one["kind"]), None)
+            else:
+                waiting.setdefault((one["client"], one["kind"]), one["at_ns"])
+        return any(at < outage.end for at in waiting.values())
 
     def reuses_a_term(self):
         """Returns whether two leaders were elected in one term, which happens only if a quorum has lost its disks."""

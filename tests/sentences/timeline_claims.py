@@ -87,15 +87,7 @@ def names_fault_of_that_time(ctx: Context, words: str, at: Range) -> bool:
 
 @checks_sentence("the cluster was stalled for {d}")
 def stall_is_an_outage(ctx: Context, length: Range) -> bool:
-    """Checks the length against each outage, alone and with those that lead up to it without a gap."""
-    begins: list[int] = []
-    end = None
-    for one in ctx.facts.outages:
-        begins = [*begins, one.begin] if one.begin == end else [one.begin]
-        end = one.end
-        if any(length.contains(end - begin) for begin in begins):
-            return True
-    return False
+    return any(length.contains(one.end - one.begin) for one in ctx.facts.outages)
 
 
 @checks_sentence(r"there was term churn \({i} terms in {d}(?:, {i} with no winner)?")

@@ -5,9 +5,12 @@
 
 #include "sim/observe/measure/campaign.h"
 
+struct service;
+
 /* {0} is empty. */
 struct episodes {
     struct campaigns *campaigns;
+    const struct service *service;
     struct episode *items;
     uint32_t count;
     size_t room;
@@ -29,7 +32,7 @@ struct episodes {
 };
 
 void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
-                   const struct cluster_state *cluster);
+                   const struct service *service, const struct cluster_state *cluster);
 extern const uint8_t *const episodes_kinds;
 void episodes_observe(void *episodes, const struct cluster_state *cluster,
                       const struct record *record);

@@ -4,6 +4,7 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/health.h"
+#include "sim/observe/measure/service.h"
 
 /* ---- episodes ---- */
 
@@ -50,6 +51,27 @@ static void reopen(struct partition_episodes *episodes, uint32_t partition)
     episode->end_ns = UINT64_MAX;
     episode->leader = 0;
     episodes->states[partition].open = true;
+}
+
+/* Returns true if producers have waited since the leader resumed, a moment ago. */
+static bool is_unrecovered(const struct partition_episodes *episodes, uint32_t partition,
+                           uint64_t resumed_ns, uint64_t now_ns)
+{
+    const struct flow_id records = {partition, FLOW_PARTITION};
+    return episodes->service && has_waited_through(episodes->service, records, resumed_ns, now_ns);
+}
+
+/* A fault takes the leader away. If it had not recovered from the last one, that episode goes on.
+ */
+static void lose(struct partition_episodes *episodes, uint32_t partition,
+                 enum partition_cause cause, uint64_t now_ns)
+{
+    const struct partition_episode *before = last(episodes, partition);
+    if (before->outcome == PARTITION_RESUMED &&
+        is_unrecovered(episodes, partition, before->end_ns, now_ns))
+        reopen(episodes, partition);
+    else
+        begin(episodes, partition, cause, now_ns);
 }
 
 /* Returns true if the leader came back after the decision to replace it, and has served no write.
@@ -161,7 +183,7 @@ static void review_stuck(struct partition_episodes *episodes, uint32_t partition
     if (partition_open_gap(episodes, partition))
         reopen(episodes, partition);
     else
-        begin(episodes, partition, PARTITION_LOST_STUCK, now_ns);
+        lose(episodes, partition, PARTITION_LOST_STUCK, now_ns);
     state->stuck = true;
 }
 
@@ -195,7 +217,19 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
                                  .alone_ns = NS_MAX,
                                  .partition = partition,
                                  .waits = leader == LEADER_WAITS};
-    struct partition_gap *gap = state->gap ? &episodes->gaps[state->gap - 1] : NULL;
+    struct partition_gap *gap = state->last_gap ? &episodes->gaps[state->last_gap - 1] : NULL;
+    if (gap && !state->gap) { /* the last gap has ended, but goes on if its episode does */
+        bool goes_on = leader == LEADER_FAILED && !gap->waits &&
+                       last(episodes, partition)->begin_ns < gap->to_ns &&
+                       is_unrecovered(episodes, partition, gap->to_ns, cluster->now_ns);
+        if (goes_on) {
+            gap->to_ns = NS_MAX;
+            gap->ended_with_fault = false;
+            state->gap = state->last_gap;
+        } else {
+            gap = NULL;
+        }
+    }
     if (gap && (leader == LEADER_WORKS || gap->waits != next.waits)) {
         gap->to_ns = cluster->now_ns;
         gap->continued = leader != LEADER_WORKS;
@@ -464,7 +498,7 @@ static void left(struct partition_episodes *episodes, const struct cluster_state
         return;
     state->led = false;
     if (!state->open && !cluster->nodes[record->node]->running)
-        begin(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
+        lose(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
     else if (!state->open)
         begin_decided(episodes, cluster, partition);
     else if (!cluster->nodes[record->node]->running)
@@ -480,7 +514,7 @@ static void paused(struct partition_episodes *episodes, const struct cluster_sta
         if (state->leader != node || !state->led || state->stopped)
             continue;
         if (!state->open)
-            begin(episodes, partition, PARTITION_LOST_PAUSE, cluster->now_ns);
+            lose(episodes, partition, PARTITION_LOST_PAUSE, cluster->now_ns);
         stop(episodes, partition);
     }
 }

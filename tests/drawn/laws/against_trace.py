@@ -39,7 +39,7 @@ def outage_stops_writes(case: Case) -> Iterator[str]:
     docs/measures.md: "A leader that stops applying entries, as on a slow disk, counts as lost until it resumes."
 
     A Raft leader that resumes for a moment may commit a command whose client has given up.
-    reports/methods.md: "steps down or stalls again at once and has served no waiting request, that is the same failover."
+    reports/methods.md: "and has served no waiting request, that is the same failover."
 
     A lost partition leader acknowledges by itself with acks=1, or if it is alone in its ISR.
     docs/measures.md: "It is lost, whatever the producers' `acks`."

@@ -3,9 +3,10 @@ from collections.abc import Iterator
 
 from incidents import random_incident
 from laws.case import Case, require
-from laws.reading import ROUNDING_MS, Outage, figure, leader_outages, partition_episodes, partition_outages
+from laws.reading import ROUNDING_MS, Outage, figure, leader_outages, partition_episodes, partition_outages, row_end_ms
 from laws.runner import law
 from laws.variants import exact, with_steps
+from laws.writes import success_times
 from scenario_facts import controller_names, parse_ms
 
 
@@ -35,7 +36,7 @@ def voters_at(case: Case, at_ms: float) -> set[str]:
 
 
 def converged_ms(case: Case, outage: Outage) -> float:
-    """Returns when all running voters first followed the leader that ended the outage, in its term."""
+    """Returns when all running voters first followed the leader that ended the outage, in its term, or when it failed."""
     winner = [record for record in case.records("became_leader") if record["at_ms"] <= outage.end_ms][-1]
     voters, goal = voters_at(case, outage.end_ms), (winner["node"], winner["term"])
     following: dict[str, tuple[str | None, int]] = {}  # This has the leader and the term of each running node.
@@ -47,6 +48,8 @@ def converged_ms(case: Case, outage: Outage) -> float:
             following[node] = record.get("leader", following.get(node, (None, 0))[0]), record["term"]
         if winner["node"] in following and all(following.get(node, goal) == goal for node in voters):
             return max(record["at_ms"], outage.end_ms)
+        if record["record"] == "crashed" and node == winner["node"] and record["at_ms"] >= outage.end_ms:
+            return record["at_ms"]
     return float("inf")
 
 
@@ -60,6 +63,27 @@ def convergence_is_recounted(case: Case) -> Iterator[str]:
     longest = max(converged_ms(case, outage) - outage.start_ms for outage in outages)
     if abs(longest - figure(case.result(), "convergence_ms")) > ROUNDING_MS:
         yield f"convergence_ms is {figure(case.result(), 'convergence_ms'):g}, but the trace has {longest:g}"
+
+
+@law("Raft", "Kafka")
+def unserved_stalls_are_one(case: Case) -> Iterator[str]:
+    """If a leader hangs twice in quick succession, and its waiting clients are not served in between, there is one outage.
+    reports/methods.md: "and has served no waiting request, that is the same failover."
+    """
+    name, start = "t/0" if case.has_topics else None, parse_ms(case.incident["timeline"][0]["at"])
+    length, gap = case.chance.uniform(200, 900), 10 ** case.chance.uniform(-2, 1)
+    pause = {"do": "pause", "for": exact(length)}
+    case.incident = with_steps(case.incident | {"timeline": [], "duration": exact(start + 20000)},
+                               pause | {"id": "first", "at": exact(start), "node": f"partition-leader:{name}" if name else "leader"},
+                               pause | {"at": exact(start + length + gap), "node": "same-as:first"})
+    waits = [row for row in case.result()["outages"] if row["subject"] == "client" and row["start_ms"] < start + length
+             and row_end_ms(row) > start + 2 * length and (not name or row["name"] == name)]
+    require(waits and not any(start + length <= time <= start + 2 * length for time in success_times(case, name)))
+    case.count("stalls", case.incident)
+    outages = sorted(outage for outage in leader_outages(case.result()) if outage.name == name)
+    for first, second in zip(outages, outages[1:]):
+        if first.ended == "resumed" and second.start_ms <= start + length + gap + ROUNDING_MS:
+            yield f"{second} continues {first}"
 
 
 @law()
