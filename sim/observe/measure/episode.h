@@ -5,8 +5,6 @@
 
 #include "sim/observe/measure/campaign.h"
 
-struct service;
-
 /* {0} is empty. */
 struct episodes {
     struct campaigns *campaigns;

@@ -61,8 +61,7 @@ static bool is_unrecovered(const struct partition_episodes *episodes, uint32_t p
     return episodes->service && has_waited_through(episodes->service, records, resumed_ns, now_ns);
 }
 
-/* A fault takes the leader away. If it had not recovered from the last one, that episode goes on.
- */
+/* A fault takes the leader away. If it had not recovered, its last episode goes on. */
 static void lose(struct partition_episodes *episodes, uint32_t partition,
                  enum partition_cause cause, uint64_t now_ns)
 {
@@ -217,19 +216,15 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
                                  .alone_ns = NS_MAX,
                                  .partition = partition,
                                  .waits = leader == LEADER_WAITS};
-    struct partition_gap *gap = state->last_gap ? &episodes->gaps[state->last_gap - 1] : NULL;
-    if (gap && !state->gap) { /* the last gap has ended, but goes on if its episode does */
-        bool goes_on = leader == LEADER_FAILED && !gap->waits &&
-                       last(episodes, partition)->begin_ns < gap->to_ns &&
-                       is_unrecovered(episodes, partition, gap->to_ns, cluster->now_ns);
-        if (goes_on) {
-            gap->to_ns = NS_MAX;
-            gap->ended_with_fault = false;
-            state->gap = state->last_gap;
-        } else {
-            gap = NULL;
-        }
+    struct partition_gap *latest = state->last_gap ? &episodes->gaps[state->last_gap - 1] : NULL;
+    if (latest && !state->gap && !latest->waits && leader == LEADER_FAILED &&
+        last(episodes, partition)->begin_ns < latest->to_ns && /* its episode has reopened */
+        is_unrecovered(episodes, partition, latest->to_ns, cluster->now_ns)) {
+        latest->to_ns = NS_MAX;
+        latest->ended_with_fault = false;
+        state->gap = state->last_gap;
     }
+    struct partition_gap *gap = state->gap ? latest : NULL;
     if (gap && (leader == LEADER_WORKS || gap->waits != next.waits)) {
         gap->to_ns = cluster->now_ns;
         gap->continued = leader != LEADER_WORKS;

@@ -41,8 +41,7 @@ static const struct metric metrics[] = {
                  METRIC_EPISODE, WORSE_HIGHER},
     [ANNOUNCE] =
         {"announce_ms",
-         "time from the election until all running voters that the leader can reach follow it, "
-         "or it fails",
+         "time from the election until all reachable running voters follow the leader, or it fails",
          UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
     [OUTAGE] = {"outage_ms",
                 "time from losing the leader until a new leader takes over or the old one resumes; "
