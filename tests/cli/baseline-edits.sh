@@ -112,6 +112,39 @@ tells "  edits and results" 'timeline[0].node: all → leader' 'failover[crash].
 echo damaged >>"$folder/spelled.baseline"
 expect "a damaged baseline is replaced" 0 save "$spelled"
 
+# Saves a changed scenario over its baseline, and tests that the old and the new figure of everything that the gate
+# finds changed are in the two files and in the output. Arguments: a metric that must be among them, scenario, flags.
+shows_judged_figures()
+{
+    local baseline=${2%.json}.baseline
+    cp "$baseline" "$folder/before"
+    check "${@:2}" --seeds "$(jq -r .seeds "$baseline")" >"$folder/checked"
+    save "${@:2}" >"$folder/out"
+    jq -se --arg metric "$1" '. as [$check, $save, $old, $new] | $check.checks[0].changes | map(select(.statistic)) |
+        any(.metric == $metric) and all(. as $change |
+            ($old.results[.metric][.statistic] - .saved | fabs) < 0.002 and
+            ($new.results[.metric][.statistic] - .now | fabs) < 0.002 and
+            ((.metric | test("(quorum|detect|vote|commit)_ms$")) or
+                any($save.saved[0].replaced.results[]; .metric == $change.metric and .statistic == $change.statistic)))' \
+        "$folder"/{checked,out,before} "$baseline"
+}
+plan wait '{"duration": "14s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "sweep": {"seeds": "1..20"},
+  "clients": [{"propose": {"every": "200ms"}, "timeout": "2s"}],
+  "timeline": [{"at": "4s", "do": "pause", "node": "leader", "for": "8s"}]}'
+save "$folder/wait.json" >"$folder/out"
+holds "a replaced baseline shows a longer wait of the clients" \
+    shows_judged_figures client.wait_ms "$folder/wait.json" --set 'clients[0].timeout=6s'
+expect "the text of saving again" 0 "$program" baseline save "$folder/wait.json" --jobs 1
+tells "  has the wait and the failed requests" "client.wait_ms p50:" client.failed_share
+expect "saving the same results" 0 "$program" baseline save "$folder/wait.json" --jobs 1
+tells "  says so" "no figure or harm changed"
+save "$spelled" --runs 2 --metric 'failover[crash].detect_ms' >"$folder/out"
+save "$spelled" --runs 2 --metric 'failover[crash].detect_ms' "${slower[@]}" >"$folder/out"
+holds "a phase is listed only if the user gates it" \
+    json_has '[.saved[0].replaced.results[].metric] | index("failover[crash].detect_ms") and (index("failover[crash].vote_ms") | not)'
+save "$spelled" --runs 2 --set 'timeline=[{"at": "4s", "do": "crash", "node": "all"}]' >"$folder/out"
+holds "a baseline shows the amount of a harm" jq -e '.harms["client-outage"] and .results["client.unserved_ms"].p50 > 0' "$folder/spelled.baseline"
+
 # ---- topics ----
 
 plan kafka '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.0"}},
@@ -123,6 +156,9 @@ save "$kafka" >"$folder/out"
 renamed=(--set 'topics[0].name=u' --set 'clients[0].produce.topic=u' --set 'timeline[0].node=partition-leader:u/0')
 expect "a renamed topic is no change of the faults" 0 check "$kafka" "${renamed[@]}"
 expect "with a later fault, it hides no doubled session" 1 suite "$kafka" "${renamed[@]}" --set 'timeline[0].at=9s' --set elector.timeout=8s
+cp "$kafka" "$folder/session.json" && cp "$folder/kafka.baseline" "$folder/session.baseline"
+holds "with topics, a replaced baseline shows what the gate judges" \
+    shows_judged_figures client.wait_ms "$folder/session.json" --set elector.timeout=8s
 
 # ---- the user's code ----
 
@@ -140,6 +176,9 @@ if beyond_sample; then
     expect "a setting may make up for a slower build" 0 check "$raft" --backend "$folder/libslow.so" --set cluster.raft.election_ticks=3
     holds "  and its gain is not credited to the baseline" json_has '.judgement.reason | contains("better than the saved scenario")'
 fi
+cp "$raft" "$folder/own.json" && cp "$folder/raft.baseline" "$folder/own.baseline"
+holds "the baseline of a slower build shows what the gate judges" \
+    shows_judged_figures 'failover[crash].convergence_ms' "$folder/own.json" --backend "$folder/libslow.so"
 save "$spelled" --runs 5 --backend "$folder/libminimal.so" >"$folder/out"
 expect "with too few saved seeds, an edit does not let a slower build pass" 6 \
     check "$spelled" --backend "$folder/libslow.so" --set 'timeline[0].for=6000ms'

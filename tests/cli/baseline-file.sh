@@ -80,4 +80,4 @@ expect "  and with CRLF and a byte order mark" 0 check power-11.json
 head -c -9 binary >power-11.baseline
 refused "  but not without some of its bytes" "its binary data was changed" baseline check power-11.json
 expect "saving replaces it" 0 save power-11.json
-holds "  with JSON" jq -e '.format == "raftsim-baseline/4"' power-11.baseline
+holds "  with JSON" jq -e '.format == "raftsim-baseline/5"' power-11.baseline

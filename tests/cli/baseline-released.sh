@@ -24,6 +24,10 @@ for file in old/*/*.baseline; do
         test "$(verdict "$old" "${flags[@]}" || echo refused)" = "$(verdict "$new" "${flags[@]}")"
 done
 
+cp old/1.1.0/quorum-11.* new
+expect "a baseline of an earlier release is replaced" 0 "$program" baseline save new/quorum-11.json --jobs 1
+tells "  and a figure that it lacks is not shown as a change" "client.wait_ms p50:" "(only the new file has it)"
+
 expect "20 s without a quorum do not hide a doubled election timeout" 1 check old/1.1.0/quorum-11.json --set election-timeout=2000
 tells "  and the tolerance says so" "not counting the time without a quorum"
 expect "  but a few milliseconds more are tolerated, as in any failover" 0 check old/1.1.0/quorum-11.json --set network.latency=6ms

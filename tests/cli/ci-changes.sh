@@ -55,7 +55,7 @@ lists "a scenario that reads a copy of the deployed file is listed" "changed sce
 undo_changes
 sed -i s/1000/2000/ etcd.yaml && save scenarios/etcd.json
 lists "a replaced baseline has its settings and results" "replaced scenarios/etcd.baseline" "election-timeout: 1000 ms → 2000 ms" \
-    "result failover[crash].total_ms p50"
+    "result failover[crash].total_ms p50" "result failover[crash].convergence_ms p50"
 holds "  in 80 columns" fits
 git checkout -q etcd.yaml
 lists "so has one that was saved with other settings than its scenario's" "election-timeout: 1000 ms → 2000 ms"

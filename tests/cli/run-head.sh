@@ -36,7 +36,7 @@ command=$(unwrapped | sed -E 's/.* decide (.* --runs [0-9]+) .*/\1/')
 expect "  and the head's command decides it" 0 eval "$command"
 
 "$program" baseline save "$crash" --runs 40 >/dev/null
-holds "a new baseline has format 4" jq -e '.format == "raftsim-baseline/4"' "$folder/crash.baseline"
+holds "a new baseline has format 5" jq -e '.format == "raftsim-baseline/5"' "$folder/crash.baseline"
 sed -i 's/"election_ticks": 20/"election_ticks": 30/' "$crash"
 edit="election-timeout: 2000 ms → 3000 ms"
 expect "a longer timeout fails the baseline" 1 "$program" baseline check "$crash"

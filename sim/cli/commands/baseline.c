@@ -229,7 +229,6 @@ static int save(struct job *job, struct baseline_output *output)
     if (!runs_can_hold(seeds.first, seeds.last, &job->error))
         return refused(job, STATUS_USAGE);
     struct baseline baseline = {.plan = job->scenario.digest};
-    uint32_t metrics[GATED_MAX];
     const char *path = baseline_path(job->file);
     struct baseline old;
     struct error ignored;
@@ -248,10 +247,7 @@ static int save(struct job *job, struct baseline_output *output)
     baseline_gates(runs->sides, &baseline);
     if (job->given->metric)
         baseline.gated[baseline.gated_count++] = copy_text(job->given->metric);
-    baseline_ask(&baseline, runs, metrics);
-    /* The next build of a user's code can be compared only with saved values, so save them all. */
-    if (scenario_runs_user_code(&job->scenario))
-        baseline_criteria(&baseline, runs, baseline_leading_causes(&baseline));
+    baseline_ask_to_keep(&baseline, runs);
     bool too_close = !job->given->seeds.given && runs_objectives_need_seeds(runs, 0);
     struct runs *judged = runs, *more = NULL;
     if (too_close && !runs->lost && runs_verdict(runs, 0) == VERDICT_PASS) {

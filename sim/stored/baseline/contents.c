@@ -48,8 +48,15 @@ double baseline_rounded(double value, const struct metric *metric)
     return floor(value * baseline_steps(metric) + 0.5) / baseline_steps(metric);
 }
 
-double baseline_percentile(const struct baseline *baseline, const char *metric, uint64_t percent)
+const char *figure_name(enum figure figure)
 {
+    static const char *const names[FIGURES] = {"p50", "p90", "p99", "p99.9", "mean"};
+    return names[figure];
+}
+
+double baseline_figure(const struct baseline *baseline, const char *metric, enum figure figure)
+{
+    static const uint64_t per_thousand[FIGURE_MEAN] = {500, 900, 990, 999};
     uint32_t kept = 0;
     while (kept < baseline->kept_count && strcmp(baseline->kept[kept], metric) != 0)
         kept++;
@@ -57,12 +64,15 @@ double baseline_percentile(const struct baseline *baseline, const char *metric, 
         return NAN;
     const struct values_by_seed *values = &baseline->values[kept];
     size_t rows = values->starts[baseline_seeds(baseline)], count = 0;
-    double *known = allocate(rows + 1, sizeof *known);
+    double *known = allocate(rows + 1, sizeof *known), sum = 0, value = NAN;
     for (size_t row = 0; row < rows; row++)
         if (!isnan(values->items[row]))
-            known[count++] = values->items[row];
-    size_t rank = (size_t)quantile_rank(count, percent, 100);
-    double value = count ? statistics_select(known, count, rank) : (double)NAN;
+            sum += known[count++] = values->items[row];
+    if (count && figure == FIGURE_MEAN)
+        value = baseline_rounded(sum / (double)count, metric_named(metric).metric);
+    else if (count >= (figure == FIGURE_P999 ? 1000 : 1))
+        value = statistics_select(known, count,
+                                  (size_t)quantile_rank(count, per_thousand[figure], 1000));
     free(known);
     return value;
 }

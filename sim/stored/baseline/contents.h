@@ -58,8 +58,11 @@ double baseline_steps(const struct metric *metric);
 /* Returns the value as a baseline keeps it. */
 double baseline_rounded(double value, const struct metric *metric);
 
-/* Returns NaN if the metric has no values. */
-double baseline_percentile(const struct baseline *baseline, const char *metric, uint64_t percent);
+/* The statistics by which a gate judges a metric. */
+enum figure { FIGURE_P50, FIGURE_P90, FIGURE_P99, FIGURE_P999, FIGURE_MEAN, FIGURES };
+const char *figure_name(enum figure figure);
+/* Returns NaN if the metric has no values, and for p99.9 if it has fewer than 1,000. */
+double baseline_figure(const struct baseline *baseline, const char *metric, enum figure figure);
 uint64_t baseline_runs_with(const struct baseline *baseline, uint32_t outcome);
 
 #endif

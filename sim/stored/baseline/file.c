@@ -113,7 +113,7 @@ static void migrate_format_3(struct baseline *baseline)
 static bool read_any_format(struct baseline *baseline, struct baseline_source *source)
 {
     const char *text = text_of(&source->bytes);
-    unsigned long format = format_of(text);
+    unsigned long format = source->format = format_of(text);
     if (!check_no_conflict(source))
         return false;
     if (is_utf16(text, source->bytes.count))

@@ -1,4 +1,4 @@
-/* Reads and writes format 3, which is one JSON object.
+/* Reads and writes the formats from 3 on, which are one JSON object.
  *
  * A formatter may sort the keys and respell the numbers of the scenario, which changes its digest
  * and even its meaning. So "values" packs the scenario's exact text: a line with the layout, a line
@@ -17,22 +17,27 @@
 
 /* ---- the readable copies ---- */
 
-static cJSON *percentile_to_json(const struct baseline *baseline, const char *metric,
-                                 uint64_t percent)
+static cJSON *metric_to_json(const struct baseline *baseline, const char *metric, bool is_brief)
 {
-    double value = baseline_percentile(baseline, metric, percent);
-    return isinf(value) ? tree_of_text("never ended") : tree_of_number(value);
+    cJSON *object = cJSON_CreateObject();
+    for (enum figure figure = 0; figure < FIGURES; figure++) {
+        double value = baseline_figure(baseline, metric, figure);
+        if (figure == FIGURE_P50 || figure == FIGURE_P99 || !(is_brief || isnan(value)))
+            ADD_KEYS(object, KEY(figure_name(figure), isinf(value) ? tree_of_text("never ended")
+                                                                   : tree_of_number(value)));
+    }
+    return object;
 }
 
-static cJSON *figures_to_json(const struct baseline *baseline)
+/* Up to format 4, "results" had only p50 and p99 of the gated metrics. */
+static cJSON *figures_to_json(const struct baseline *baseline, unsigned long format)
 {
     cJSON *results = cJSON_CreateObject(), *harms = cJSON_CreateObject();
-    for (uint32_t i = 0; i < baseline->gated_count; i++) {
-        const char *metric = baseline->gated[i];
+    bool is_brief = format <= 4;
+    for (uint32_t i = 0; i < (is_brief ? baseline->gated_count : baseline->kept_count); i++) {
+        const char *metric = is_brief ? baseline->gated[i] : baseline->kept[i];
         if (!json_member(results, metric))
-            ADD_KEYS(results,
-                     KEY(metric, OBJECT(KEY("p50", percentile_to_json(baseline, metric, 50)),
-                                        KEY("p99", percentile_to_json(baseline, metric, 99)))));
+            ADD_KEYS(results, KEY(metric, metric_to_json(baseline, metric, is_brief)));
     }
     for (uint32_t outcome = 0; outcome < OUTCOME_COUNT; outcome++) {
         uint64_t runs = baseline_runs_with(baseline, outcome);
@@ -96,7 +101,8 @@ bool baseline_file_write(const struct baseline *baseline, const char *path, stru
     must(is_json);
     cJSON *root = OBJECT(
         KEY("format", str(FORMAT_PREFIX "%d", FORMAT_TODAY)), KEY("raftsim", baseline->program),
-        KEYS_OF(figures_to_json(baseline)), KEY("scenario", cJSON_Duplicate(scenario.root, true)),
+        KEYS_OF(figures_to_json(baseline, FORMAT_TODAY)),
+        KEY("scenario", cJSON_Duplicate(scenario.root, true)),
         KEY("defaults", cJSON_Duplicate(baseline->defaults, true)),
         KEY("guards", cJSON_Duplicate(baseline->guards, true)),
         KEY("digest", tree_of_hash(baseline->plan)),
@@ -177,8 +183,8 @@ static bool read_values(struct baseline *baseline, const char *digits, size_t si
 static bool check_copies(const struct baseline *baseline, const struct baseline_source *source,
                          const cJSON *root)
 {
-    cJSON *copies =
-        ADD_KEYS(figures_to_json(baseline), KEY("scenario", cJSON_CreateRaw(baseline->text)));
+    cJSON *copies = ADD_KEYS(figures_to_json(baseline, source->format),
+                             KEY("scenario", cJSON_CreateRaw(baseline->text)));
     bool agree = true;
     for (const cJSON *copy = copies->child; copy && agree; copy = copy->next) {
         char *text = json_text(copy);

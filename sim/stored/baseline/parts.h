@@ -8,7 +8,7 @@
 /* The number rises when a stored value or its meaning changes. Each earlier number needs a
  * migration. */
 #define FORMAT_PREFIX "raftsim-baseline/"
-enum { FORMAT_TODAY = 4 };
+enum { FORMAT_TODAY = 5 };
 
 enum { STORED_OUTCOMES_MAX = 48 };
 
@@ -23,6 +23,7 @@ struct outcome_bits {
 struct baseline_source {
     const char *path;
     struct text bytes; /* without a byte order mark */
+    unsigned long format;
     struct error *error;
 };
 

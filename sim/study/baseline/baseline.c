@@ -48,12 +48,6 @@ const char *baseline_extra_metric(const struct baseline *baseline)
     return end_of_phases(baseline) < count ? baseline->gated[count - 1] : NULL;
 }
 
-bool baseline_gates_phase(const struct baseline *baseline, uint32_t position)
-{
-    uint32_t end = end_of_phases(baseline);
-    return position < end && position + PHASE_COUNT >= end;
-}
-
 struct leading_causes baseline_leading_causes(const struct baseline *baseline)
 {
     struct leading_causes leading = {0};
@@ -88,4 +82,16 @@ void baseline_ask(const struct baseline *baseline, struct runs *runs, uint32_t *
         runs_ask(runs, baseline->kept[i]);
     for (uint32_t i = 0; i < baseline->gated_count; i++)
         metrics[i] = compare_ask(runs, baseline->gated[i]);
+}
+
+void baseline_ask_to_keep(const struct baseline *baseline, struct runs *runs)
+{
+    uint32_t metrics[GATED_MAX], harms = 0;
+    baseline_ask(baseline, runs, metrics);
+    baseline_criteria(baseline, runs, baseline_leading_causes(baseline));
+    for (uint64_t job = 0; job < runs_seeds(runs); job++)
+        harms |= runs->sides[0].facts[job].account.harms;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms_have(harms, id) && harm_at(id)->metric)
+            runs_ask(runs, harm_at(id)->metric);
 }

@@ -7,16 +7,23 @@
 #include "sim/base/object.h"
 #include "sim/study/baseline/baseline.h"
 
-static const struct {
-    const char *name;
-    uint64_t percent;
-} quantiles[SUMMARY_QUANTILES] = {{"p50", 50}, {"p99", 99}};
+_Static_assert((int)FIGURE_MEAN == CHANGE_MEAN, "a baseline shows each statistic that is judged");
+
+/* A phase only explains a failover's time, unless the user asked to gate it. */
+static bool is_judged(const struct baseline *baseline, const char *metric)
+{
+    const struct metric *known = metric_named(metric).metric;
+    for (enum phase phase = 0; known->kind == METRIC_EPISODE && phase < PHASE_COUNT; phase++)
+        if (strcmp(known->name, str("%s_ms", phase_name(phase))) == 0)
+            return strcmp(metric, JOIN("", baseline_extra_metric(baseline))) == 0;
+    return true;
+}
 
 static struct summary_metric summarise_metric(const struct baseline *baseline, const char *metric)
 {
     struct summary_metric summary = {.name = str("%s", metric)};
-    for (size_t i = 0; i < SUMMARY_QUANTILES; i++)
-        summary.quantiles[i] = baseline_percentile(baseline, metric, quantiles[i].percent);
+    for (enum figure figure = 0; figure < FIGURES; figure++)
+        summary.figures[figure] = baseline_figure(baseline, metric, figure);
     return summary;
 }
 
@@ -28,10 +35,9 @@ struct baseline_summary baseline_summarise(const char *path)
                                        .first = baseline.first,
                                        .last = baseline.last,
                                        .lacks = baseline.unknown_outcomes};
-    for (uint32_t i = 0; is_read && i < baseline.gated_count; i++)
-        if (!baseline_gates_phase(&baseline, i))
-            summary.metrics[summary.metric_count++] =
-                summarise_metric(&baseline, baseline.gated[i]);
+    for (uint32_t i = 0; is_read && i < baseline.kept_count; i++)
+        if (is_judged(&baseline, baseline.kept[i]))
+            summary.metrics[summary.metric_count++] = summarise_metric(&baseline, baseline.kept[i]);
     for (uint32_t row = 0; is_read && row < HARM_ROWS; row++)
         summary.harms[row] = baseline_runs_with(&baseline, row);
     baseline_close(&baseline);
@@ -39,15 +45,6 @@ struct baseline_summary baseline_summarise(const char *path)
 }
 
 /* ---- the differences ---- */
-
-/* In each pair, index 0 is the replaced file and index 1 the new one. */
-struct result_changes {
-    struct result_change {
-        const char *metric, *statistic;
-        double values[2]; /* NaN: the file has no value */
-    } items[2 * GATED_MAX * SUMMARY_QUANTILES];
-    size_t count;
-};
 
 static const struct summary_metric *find_metric(const struct baseline_summary *summary,
                                                 const char *name)
@@ -58,30 +55,29 @@ static const struct summary_metric *find_metric(const struct baseline_summary *s
     return NULL;
 }
 
-static void add_result_changes(struct result_changes *changes, const char *name,
-                               const struct summary_metric *old, const struct summary_metric *now)
+/* Lists the metrics of both files, the new one's first. */
+static struct strs metrics_of(const struct baseline_replacement *replacement)
 {
-    for (size_t i = 0; i < SUMMARY_QUANTILES; i++) {
-        double a = old ? old->quantiles[i] : (double)NAN, b = now ? now->quantiles[i] : (double)NAN;
-        if (a != b && !(isnan(a) && isnan(b)))
-            changes->items[changes->count++] =
-                (struct result_change){name, quantiles[i].name, {a, b}};
-    }
+    struct strs names = {0};
+    for (uint32_t i = 0; i < replacement->now.metric_count; i++)
+        strs_add(&names, replacement->now.metrics[i].name);
+    for (uint32_t i = 0; i < replacement->old.metric_count; i++)
+        strs_add_once(&names, replacement->old.metrics[i].name);
+    return names;
 }
 
-static struct result_changes find_result_changes(const struct baseline_replacement *replacement)
+static double figure_of(const struct baseline_summary *file, const char *metric, enum figure figure)
 {
-    struct result_changes changes = {0};
-    const struct baseline_summary *const files[2] = {&replacement->old, &replacement->now};
-    for (int file = 0; file < 2; file++)
-        for (uint32_t i = 0; i < files[file]->metric_count; i++) {
-            const struct summary_metric *metric = &files[file]->metrics[i];
-            const struct summary_metric *old = find_metric(files[0], metric->name);
-            const struct summary_metric *now = find_metric(files[1], metric->name);
-            if (metric == (old ? old : now)) /* the first one of this name */
-                add_result_changes(&changes, metric->name, old, now);
-        }
-    return changes;
+    const struct summary_metric *found = find_metric(file, metric);
+    return found ? found->figures[figure] : (double)NAN;
+}
+
+static bool has_figure_changed(const struct baseline_replacement *replacement, const char *metric,
+                               enum figure figure)
+{
+    double a = figure_of(&replacement->old, metric, figure);
+    double b = figure_of(&replacement->now, metric, figure);
+    return a != b && !(isnan(a) && isnan(b));
 }
 
 static uint64_t seed_count(const struct baseline_summary *summary)
@@ -97,15 +93,33 @@ static const char *seeds_text(const struct baseline_summary *summary)
 static bool has_harm_changed(const struct baseline_replacement *replacement, uint32_t row)
 {
     const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
-    return !(old->lacks >> row & 1) &&
-           old->harms[row] * seed_count(now) != now->harms[row] * seed_count(old);
+    return old->harms[row] * seed_count(now) != now->harms[row] * seed_count(old);
 }
 
-static const char *result_value_text(const char *metric, double value)
+static const char *figure_text(const struct baseline_summary *file, const char *metric,
+                               enum figure figure)
 {
+    double value = figure_of(file, metric, figure);
     if (!isfinite(value))
         return isnan(value) ? "no value" : "never ended";
     return metric_named(metric).metric->unit == UNIT_MS ? str_span_ms(value) : str_number(value, 3);
+}
+
+/* Returns the figures that differ as they are printed, or "". */
+static const char *metric_change_text(const struct baseline_replacement *replacement,
+                                      const char *metric)
+{
+    bool is_new = !find_metric(&replacement->old, metric);
+    bool is_gone = !find_metric(&replacement->now, metric);
+    struct strs parts = {0};
+    for (enum figure figure = 0; figure < FIGURES; figure++) {
+        const char *a = figure_text(&replacement->old, metric, figure);
+        const char *b = figure_text(&replacement->now, metric, figure);
+        strs_add(&parts, IF(strcmp(a, b) != 0, "%s: %s", figure_name(figure),
+                            JOIN(" → ", is_new ? "" : a, is_gone ? "" : b)));
+    }
+    return IF(parts.count, "%s %s%s", metric, strs_join(parts, "; "),
+              IF(is_new || is_gone, " (only the %s file has it)", is_new ? "new" : "old"));
 }
 
 void baseline_write_edits(struct strs edits, struct doc *doc)
@@ -119,27 +133,24 @@ void baseline_write_replacement(const struct baseline_replacement *replacement, 
     const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
     if (!old->is_read || !now->is_read)
         return;
-    const struct result_changes changes = find_result_changes(replacement);
+    const struct strs metrics = metrics_of(replacement);
     struct strs results = {0};
-    for (const struct result_change *one = changes.items; one < changes.items + changes.count;
-         one++) {
-        const char *a = result_value_text(one->metric, one->values[0]);
-        const char *b = result_value_text(one->metric, one->values[1]);
-        strs_add(&results,
-                 IF(strcmp(a, b) != 0, "%s %s: %s → %s", one->metric, one->statistic, a, b));
-    }
+    for (size_t i = 0; i < metrics.count; i++)
+        strs_add(&results, metric_change_text(replacement, metrics.items[i]));
     for (uint32_t row = 0; row < HARM_ROWS; row++)
-        strs_add(&results, IF(has_harm_changed(replacement, row), "%s: %s of %s → %s of %s",
+        strs_add(&results, IF(has_harm_changed(replacement, row), "%s: %s → %s of %s",
                               row == HARM_data_lost ? "acknowledged data destroyed or offline"
                                                     : harm_row_title(row),
-                              str_count(old->harms[row]), str_counted(seed_count(old), "run"),
+                              old->lacks >> row & 1 ? "not recorded"
+                                                    : str("%s of %s", str_count(old->harms[row]),
+                                                          str_counted(seed_count(old), "run")),
                               str_count(now->harms[row]), str_count(seed_count(now))));
     doc_print(doc, "    Compared with the baseline that it replaces:\n");
     baseline_write_edits(replacement->edits, doc);
     if (old->first != now->first || old->last != now->last)
         doc_print(doc, "    change  seeds: %s → %s\n", seeds_text(old), seeds_text(now));
     if (!results.count)
-        strs_add(&results, "no median, p99 or harm changed");
+        strs_add(&results, "no figure or harm changed by more than rounding");
     for (size_t i = 0; i < results.count; i++)
         DOC_SAY(doc, results.items[i], .label = "    result", .indent = 12);
 }
@@ -149,15 +160,19 @@ cJSON *baseline_replacement_to_json(const struct baseline_replacement *replaceme
     const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
     if (!old->is_read || !now->is_read)
         return cJSON_CreateNull();
-    const struct result_changes changes = find_result_changes(replacement);
+    const struct strs metrics = metrics_of(replacement);
     cJSON *results = cJSON_CreateArray(), *harms = cJSON_CreateArray();
-    for (const struct result_change *one = changes.items; one < changes.items + changes.count;
-         one++)
-        ADD_ITEM(results, OBJECT(KEY("metric", one->metric), KEY("statistic", one->statistic),
-                                 KEY("saved", one->values[0]), KEY("now", one->values[1])));
+    for (size_t i = 0; i < metrics.count; i++)
+        for (enum figure figure = 0; figure < FIGURES; figure++)
+            if (has_figure_changed(replacement, metrics.items[i], figure))
+                ADD_ITEM(results, OBJECT(KEY("metric", metrics.items[i]),
+                                         KEY("statistic", figure_name(figure)),
+                                         KEY("saved", figure_of(old, metrics.items[i], figure)),
+                                         KEY("now", figure_of(now, metrics.items[i], figure))));
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         if (has_harm_changed(replacement, row))
-            ADD_ITEM(harms, OBJECT(KEY("harm", harm_row_name(row)), KEY("saved", old->harms[row]),
+            ADD_ITEM(harms, OBJECT(KEY("harm", harm_row_name(row)),
+                                   KEY_OR_NULL(!(old->lacks >> row & 1), "saved", old->harms[row]),
                                    KEY("now", now->harms[row])));
     return OBJECT(KEY("seeds", seeds_text(old)), KEY("edits", replacement->edits),
                   KEY("results", results), KEY("harms", harms));
