@@ -159,7 +159,7 @@ static void note_key_if_unused(struct client_reading *reading, const struct clie
     if (why)
         shape_add_unread(reading->shape, CAUSE_OF_CLIENT, key->name, hash);
     else
-        shape_add_other_key(reading->shape, key->name, hash);
+        shape_add_other_key(reading->shape, key->name, owners ? NAMED_ALWAYS : NAMED_IF_BOTH, hash);
     if (why || owners)
         strs_add(&reading->unused, str("%s (%s: %s)", key->name, place_of(reading, file, key),
                                        why ? why : "not a setting of this client"));

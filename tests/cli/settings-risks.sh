@@ -68,8 +68,11 @@ expect "a dangerous flag needs no value to be noticed" 6 compare_files etcd plai
 tells "  and comes with its reason" "forms a new cluster" "--accept-change force-new-cluster"
 expect "removing it passes" 0 compare_files etcd forced plain
 expect "another difference passes" 0 compare_files etcd plain secret
-tells "  and is listed" "auth-token"
-holds "  without its value" lacks hunter2
+tells "  and is counted, as only one file has the key" "not simulated: 1 unknown key"
+write_pods rotated etcd '--name=a, --auth-token=hunter3, -phunter4'
+compare_files etcd secret rotated >out
+tells "a key that both files have is named" "not simulated: auth-token and 1 unknown key"
+holds "  without its value" lacks hunter
 echo "server: {ha: {enabled: true, replicas: 3, raft: {enabled: true, config: 'seal \"transit\" {}'}}}" >auto.yaml
 sed 's/seal/listener/' auto.yaml >manual.yaml
 expect "removing auto-unseal is dangerous" 6 compare_files vault auto manual

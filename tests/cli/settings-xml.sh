@@ -28,7 +28,7 @@ printf '<force_sync>true</force_sync>\n<%s>1300</%s>\n' $lower $lower >"$folder/
 holds "a fragment may have several top elements" reads_timeout 2
 
 write_keeper "<$lower>1300</election_timeout>"
-refused "a wrong end tag is refused" "keeper.xml:4:40: invalid XML: this end tag does not match <$lower> (line 4)" "${keeper[@]}"
+refused "a wrong end tag is refused" "keeper.xml:4:40: invalid XML: this end tag does not match its start tag (line 4)" "${keeper[@]}"
 write_keeper "<$lower 1300</$lower>"
 refused "so is a tag without its '>'" "keeper.xml:4:34: invalid XML" "${keeper[@]}"
 printf '<clickhouse>\n<keeper_server>\n</keeper_server>\n' >"$folder/keeper.xml"

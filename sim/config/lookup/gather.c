@@ -446,7 +446,7 @@ void record_skipped_files(const struct gathered_files *files, struct cluster_sha
     for (size_t i = 0; i < files->skipped_count; i++) {
         const struct skipped_file *file = &files->skipped[i];
         shape->digest += file->hash;
-        shape_add_other_key(shape, str("%.44s (not read)", file->name), file->hash);
+        shape_add_other_key(shape, str("%.44s (not read)", file->name), NAMED_ALWAYS, file->hash);
         if (file->facts)
             shape_add_unread(shape, CAUSE_UNREAD, file->name, file->facts);
     }

@@ -22,11 +22,12 @@ static bool add_address(struct member_list *list, const char *address, const cha
     if (strpbrk(address, "$%<(`{") || list->outline->conditional[line])
         return true;
     const uint64_t *earlier = map_find(&list->lines, name_hash(address), 0);
+    const char *login_end = strrchr(address, '@'); /* of "user:password@host" */
     if (earlier)
         return refuse(list->error,
                       "%s: %.60s has the address %.100s twice; give each member its own",
                       outline_place_of_word(list->outline, line, written, *earlier == line),
-                      str_escaped(list->key), str_escaped(address));
+                      str_escaped(list->key), str_escaped(login_end ? login_end + 1 : address));
     map_put(&list->lines, name_hash(address), 0, line);
     return true;
 }

@@ -258,16 +258,23 @@ static const struct other_key *find_other_key(const struct cluster_shape *shape,
     return NULL;
 }
 
-void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t hash)
+void shape_add_other_key(struct cluster_shape *shape, const char *key, enum key_naming naming,
+                         uint64_t hash)
 {
-    struct other_key other = {0};
+    struct other_key other = {.naming = naming};
     escape_into(other.key, sizeof other.key, key);
     const struct other_key *known = find_other_key(shape, other.key);
     if (shape->other_count == OTHER_KEYS_MAX - 1)
-        snprintf(other.key, sizeof other.key, "further keys");
+        other = (struct other_key){"further keys", NAMED_ALWAYS, 0};
     if (!known && shape->other_count < OTHER_KEYS_MAX)
         shape->others[shape->other_count++] = other;
     shape->others[known ? (size_t)(known - shape->others) : shape->other_count - 1].hash += hash;
+}
+
+static bool may_print_key(const struct other_key *key, const struct cluster_shape *other_file)
+{
+    return key->naming == NAMED_ALWAYS ||
+           (key->naming == NAMED_IF_BOTH && find_other_key(other_file, key->key));
 }
 
 void shape_tally(struct cluster_shape *shape, struct key_tally new)
@@ -291,7 +298,7 @@ struct shape_pair {
     const struct cluster_shape *a, *b;
     enum shape_comparison comparison;
     struct text *text;
-    uint32_t risks, others;
+    uint32_t risks, others, unnamed;
 };
 
 /* Counts a difference if the comparison asks for it. Returns true if it is to be described. */
@@ -427,6 +434,7 @@ static const char *list_shrunken_keys(const struct shape_pair *pair, uint32_t si
             continue;
         for (uint32_t i = 0; i < old->other_count; i++)
             if ((uint32_t)name_hash(old->others[i].key) == one->key &&
+                may_print_key(&old->others[i], pair->b) &&
                 !is_word_of(old->others[i].key, strs_join(keys, " ")))
                 strs_add(&keys, old->others[i].key);
         unnamed = "a list or key";
@@ -637,7 +645,9 @@ static void report_other_keys(struct shape_pair *pair, const struct cluster_shap
         const struct other_key *key = &own->others[i], *match = find_other_key(other, key->key);
         bool differs =
             match ? with_changed && match->hash != key->hash : other->other_count < OTHER_KEYS_MAX;
-        if (differs && begin_difference(pair, false))
+        if (differs && !may_print_key(key, other))
+            pair->unnamed += pair->comparison == SHAPE_OTHER_DIFFERENCES;
+        else if (differs && begin_difference(pair, false))
             text_add(pair->text, "%s", key->key);
     }
 }
@@ -645,7 +655,7 @@ static void report_other_keys(struct shape_pair *pair, const struct cluster_shap
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                enum shape_comparison comparison, struct text *text)
 {
-    struct shape_pair pair = {a, b, comparison, text, 0, 0};
+    struct shape_pair pair = {a, b, comparison, text, 0, 0, 0};
     /* Identical files have no differences, even if a command-line flag overrides a value in one of
      * them. */
     if (a->digest == b->digest)
@@ -668,8 +678,10 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
     report_other_keys(&pair, b, a, true);
     report_other_keys(&pair, a, b, false);
     if (pair.others > OTHERS_SHOWN)
-        text_add(text, " and %u more", pair.others - OTHERS_SHOWN);
-    return pair.risks + pair.others;
+        text_add(text, " and %u more", pair.others + pair.unnamed - OTHERS_SHOWN);
+    else if (pair.unnamed)
+        text_add(text, "%s%s", IF(pair.others, " and "), str_counted(pair.unnamed, "unknown key"));
+    return pair.risks + pair.others + pair.unnamed;
 }
 
 static bool accept_if_named(struct suggestion *given, const char *name, bool *is_accepted)

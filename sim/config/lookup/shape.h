@@ -175,9 +175,17 @@ struct unapplied_setting {
     uint64_t hash;
 };
 
+/* A secret can look like a key, so this decides whether a key is printed or only counted. */
+enum key_naming {
+    NAMED_NEVER,   /* a word that has no value, or may be one, as in -pPASSWORD */
+    NAMED_IF_BOTH, /* a key that raftsim does not know: both files must have it */
+    NAMED_ALWAYS   /* a known setting, or a file */
+};
+
 /* Any other key. Only a hash of its values is kept, because they may be secrets. */
 struct other_key {
     char key[56];
+    enum key_naming naming;
     uint64_t hash;
 };
 
@@ -235,7 +243,8 @@ static inline uint64_t shape_voters_among(const struct cluster_shape *shape, uin
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
 /* Appends the declared topics, and what is known about disks and shared failures. */
 void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text);
-void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t hash);
+void shape_add_other_key(struct cluster_shape *shape, const char *key, enum key_naming naming,
+                         uint64_t hash);
 void shape_tally(struct cluster_shape *shape, struct key_tally new);
 /* Returns true if the number of servers was not read, and the key with this hash may set it. */
 bool shape_key_may_set_size(const struct cluster_shape *shape, uint32_t key);

@@ -192,7 +192,8 @@ static void record_replaced_values(const struct outline_walk *walk, struct clust
         if (file->name != file->path && can_change_verdict(walk, shape, key))
             shape_add_unread(shape, CAUSE_MASKED, label, hash);
         else
-            shape_add_other_key(shape, key, hash);
+            shape_add_other_key(shape, key,
+                                *word_of(old) || old->first ? NAMED_IF_BOTH : NAMED_NEVER, hash);
     }
 }
 

@@ -247,6 +247,8 @@ static const struct entry *visit_flag(struct outline_walk *walk, const struct en
     struct occurrence occurrence = {.form = word.text[1] == 'D' ? FORM_PAIR : FORM_FLAG,
                                     .word = excerpt_trimmed(walk->outline, word, begin, end).text,
                                     .line = word.lines[0]};
+    /* Java's -Dname=value is a known flag. */
+    occurrence.may_be_value = begin == 1 || (word.text[1] == 'D' && word.text[end] != '=');
     if (word.text[end] == '=') {
         struct excerpt value = excerpt_from(word, end + 1);
         if (!record_and_check_wanted(walk, occurrence, &value, context))
@@ -347,6 +349,8 @@ static const struct entry *visit_word(struct outline_walk *walk, const struct en
     }
     if (is_assignment(word.text)) {
         struct excerpt value = excerpt_from(word, size + 1);
+        occurrence.may_be_value = (is_flag(before) && !is_one_of("-e", before)) ||
+                                  (context->key && !context->in_variables && !context->in_command);
         occurrence.word = excerpt_trimmed(walk->outline, word, 0, size).text;
         if (!record_and_check_wanted(walk, occurrence, &value, context))
             find_settings_in_value(walk, occurrence.word, value, context);
@@ -508,6 +512,7 @@ static void visit_member(struct outline_walk *walk, const struct entry *member,
         struct occurrence occurrence = {.form = FORM_KEY,
                                         .word = key + strspn(key, "-"),
                                         .line = member->line,
+                                        .may_be_value = strspn(key, "-") == 1,
                                         .items = member->first,
                                         .in_own_file = map->own_file,
                                         .misplaced =

@@ -28,10 +28,11 @@ static void fail_unexpected(struct cursor *cursor)
 {
     const char *at = cursor->at;
     size_t size = is_any_of(WORD_ENDS, *at) ? 1 : min_u64(strcspn(at, WORD_ENDS), 40);
+    /* Any other word may be a password. */
+    bool is_syntax = size == 1 || is_among("then elif else fi do done esac in", at, size);
+    const char *word = is_syntax ? str_escaped(str("\"%.*s\"", (int)size, at)) : "word";
     cursor_fail(cursor, at,
-                strchr("\n", *at)
-                    ? "the line ends too early"
-                    : str("unexpected %s", str_escaped(str("\"%.*s\"", (int)size, at))));
+                strchr("\n", *at) ? "the line ends too early" : str("unexpected %s", word));
 }
 
 /* ---- space and keywords ---- */

@@ -161,8 +161,9 @@ static bool refuse_xml(const struct reader *reader)
         refuse(&why, "invalid XML: <%.100s> is not closed", last->entry->key);
         return refuse_syntax(parse, last->at, why.text);
     }
+    /* The start tag may be part of a password, so its name is not printed. */
     if (reader->depth && code == XML_ERROR_TAG_MISMATCH)
-        refuse(&why, "invalid XML: this end tag does not match <%.100s> (%s)", last->entry->key,
+        refuse(&why, "invalid XML: this end tag does not match its start tag (%s)",
                outline_line(parse->outline, last->entry->line));
     else
         refuse(&why, "invalid XML: %s", XML_ErrorString(code));
