@@ -128,12 +128,12 @@ shows_judged_figures()
                 any($save.saved[0].replaced.results[]; .metric == $change.metric and .statistic == $change.statistic)))' \
         "$folder"/{checked,out,before} "$baseline"
 }
-plan wait '{"duration": "14s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "sweep": {"seeds": "1..20"},
-  "clients": [{"propose": {"every": "200ms"}, "timeout": "2s"}],
-  "timeline": [{"at": "4s", "do": "pause", "node": "leader", "for": "8s"}]}'
+plan wait '{"duration": "70s", "cluster": {"nodes": 3, "raft": {"preset": "vault"}}, "sweep": {"seeds": "1..40"},
+  "clients": [{"propose": {"every": "200ms"}, "timeout": "10s"}],
+  "timeline": [{"at": "20s", "do": "pause", "node": "leader", "for": "30s"}]}'
 save "$folder/wait.json" >"$folder/out"
 holds "a replaced baseline shows a longer wait of the clients" \
-    shows_judged_figures client.wait_ms "$folder/wait.json" --set 'clients[0].timeout=6s'
+    shows_judged_figures client.wait_ms "$folder/wait.json" --set 'clients[0].timeout=25s'
 expect "the text of saving again" 0 "$program" baseline save "$folder/wait.json" --jobs 1
 tells "  has the wait and the failed requests" "client.wait_ms p50:" client.failed_share
 expect "saving the same results" 0 "$program" baseline save "$folder/wait.json" --jobs 1
@@ -143,7 +143,7 @@ save "$spelled" --runs 2 --metric 'failover[crash].detect_ms' "${slower[@]}" >"$
 holds "a phase is listed only if the user gates it" \
     json_has '[.saved[0].replaced.results[].metric] | index("failover[crash].detect_ms") and (index("failover[crash].vote_ms") | not)'
 save "$spelled" --runs 2 --set 'timeline=[{"at": "4s", "do": "crash", "node": "all"}]' >"$folder/out"
-holds "a baseline shows the amount of a harm" jq -e '.harms["client-outage"] and .results["client.unserved_ms"].p50 > 0' "$folder/spelled.baseline"
+holds "a baseline shows the amount of a harm" jq -e '.harms["no-leader"] and .results["outage.open_ms"].p50 > 0' "$folder/spelled.baseline"
 
 # ---- topics ----
 
@@ -156,7 +156,7 @@ save "$kafka" >"$folder/out"
 renamed=(--set 'topics[0].name=u' --set 'clients[0].produce.topic=u' --set 'timeline[0].node=partition-leader:u/0')
 expect "a renamed topic is no change of the faults" 0 check "$kafka" "${renamed[@]}"
 expect "with a later fault, it hides no doubled session" 1 suite "$kafka" "${renamed[@]}" --set 'timeline[0].at=9s' --set elector.timeout=8s
-cp "$kafka" "$folder/session.json" && cp "$folder/kafka.baseline" "$folder/session.baseline"
+jq '.sweep.seeds = "1..24"' "$kafka" >"$folder/session.json" && save "$folder/session.json" >"$folder/out"
 holds "with topics, a replaced baseline shows what the gate judges" \
     shows_judged_figures client.wait_ms "$folder/session.json" --set elector.timeout=8s
 
@@ -176,7 +176,7 @@ if beyond_sample; then
     expect "a setting may make up for a slower build" 0 check "$raft" --backend "$folder/libslow.so" --set cluster.raft.election_ticks=3
     holds "  and its gain is not credited to the baseline" json_has '.judgement.reason | contains("better than the saved scenario")'
 fi
-cp "$raft" "$folder/own.json" && cp "$folder/raft.baseline" "$folder/own.baseline"
+jq '.sweep.seeds = "1..24"' "$raft" >"$folder/own.json" && save "$folder/own.json" --backend "$folder/libminimal.so" >"$folder/out"
 holds "the baseline of a slower build shows what the gate judges" \
     shows_judged_figures 'failover[crash].convergence_ms' "$folder/own.json" --backend "$folder/libslow.so"
 save "$spelled" --runs 5 --backend "$folder/libminimal.so" >"$folder/out"

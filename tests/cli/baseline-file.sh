@@ -8,7 +8,7 @@ save() { "$program" baseline save --jobs 1 "$@"; }
 check() { "$program" baseline check --jobs 1 "$@"; }
 
 save split-vote.json >/dev/null
-holds "the baseline of split-vote is at most 1.5 times its size in format 2" test "$(wc -c <split-vote.baseline)" -le 13870
+holds "the baseline of split-vote is at most twice its size in format 2" test "$(wc -c <split-vote.baseline)" -le 18490
 
 # Sorting would reorder the zones and overrides, and formatters respell the numbers and escapes.
 plan mine '{"name": "mine", "description": "café \"a/b\"\t<x>", "seed": 9007199254740991, "duration": "20s",

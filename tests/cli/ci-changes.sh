@@ -56,7 +56,7 @@ undo_changes
 sed -i s/1000/2000/ etcd.yaml && save scenarios/etcd.json
 lists "a replaced baseline has its settings and results" "replaced scenarios/etcd.baseline" "election-timeout: 1000 ms → 2000 ms" \
     "result failover[crash].total_ms p50" "result failover[crash].convergence_ms p50"
-holds "  in 80 columns" fits
+holds "  in 80 columns" fits <(sed 's/→/>/g' "$folder/out") # mawk counts bytes
 git checkout -q etcd.yaml
 lists "so has one that was saved with other settings than its scenario's" "election-timeout: 1000 ms → 2000 ms"
 undo_changes

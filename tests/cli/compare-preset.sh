@@ -7,7 +7,7 @@ sed -i 's/2380/12380/g' logs.yaml
 once=(--runs 1 --jobs 1 --only crash)
 
 expect "comments, log levels and addresses pass" 0 compare_etcd_settings three logs --runs 2
-tells "  and the changed key is listed" log-level
+tells "  and the changed key is counted" "1 unknown key"
 expect "one voter in place of three fails" 1 compare_etcd_settings three one --runs 12 --summary comment.md
 tells "  with the reason and the change" "FAIL leader crashes:" "voters: 3 → 1"
 holds "  in 80 columns" fits
@@ -33,7 +33,7 @@ compare_weak() { "$program" compare "${weak[@]}" --settings "$1.hcl" --settings 
 expect "a weakness of both sides passes" 0 compare_weak 3 logs --summary weak.md --junit weak.xml --out weak
 holds "  without a warning, and is named" judged PASS "weakness under hung-disk"
 holds "  in a short summary" test "$(wc -w <weak.md)" -le 80
-holds "  that lists the changed key" grep -q 'log.*level' weak.md
+holds "  that counts the changed key" grep -q '1 unknown key' weak.md
 holds "  JUnit has no failure" grep -q 'failures="0" errors="0"' weak.xml
 holds "  and the page keeps the row" grep -q 'until repaired' weak/index.html
 compare_weak 3 logs --verbose >out
@@ -56,9 +56,9 @@ compare_on_scenario() { "$program" compare mine.json --settings "$1.yaml" --sett
 expect "a scenario's size does not hide a change of the members" 6 compare_on_scenario three one
 holds "  which is named" judged UNDECIDED "initial-cluster"
 expect "irrelevant differences pass with a scenario too" 0 compare_on_scenario three logs
-tells "  and are listed" "changed, but not simulated: " log-level
+tells "  and are counted" "changed, but not simulated: 1 unknown key"
 expect "  also as JSON" 0 compare_on_scenario three logs --format json
-holds "  in the same field" jq -e '.other_changes | contains("log-level")' out
+holds "  in the same field" jq -e '.other_changes | contains("1 unknown key")' out
 expect "--nodes does not hide it either" 6 compare_etcd_settings three one "${once[@]}" --nodes 3
 write_kafka_settings usual 3 2 3
 write_kafka_settings fetches 3 2 3 replica.fetch.wait.max.ms=20000

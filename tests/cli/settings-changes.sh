@@ -40,8 +40,8 @@ expect "  also in a strict test" 6 "${strict[@]}"
 sed 's/replicas: 5/replicas: 1/' old/db.yaml | tee new/db.yaml.bk new/db.yaml.20240131 >new/b.yaml
 echo 'resources: [db.yaml] # b.yaml' >new/kustomization.yaml
 reads "backups and manifests that Kustomize does not list are skipped" etcd new "(read db.yaml)"
-edit "a patch of another object passes" 0 patch append kustomization.yaml 'patches: [{target: {name: web}, patch: x}]'
-edit "a job and a second spreading rule may go" 0 maxSkew replace db.yaml '/Job/d; /maxSkew/d'
+edit "a patch of another object passes" 0 "unknown key" append kustomization.yaml 'patches: [{target: {name: web}, patch: x}]'
+edit "a job and a second spreading rule may go" 0 "unknown key" replace db.yaml '/Job/d; /maxSkew/d'
 edit "another chart's values are only named" 0 "values.yaml (not read)" append values.yaml 'replicaCount: 2'
 echo 'Keep election-timeout low.' >old/README
 seq 200000 >old/large.yaml
