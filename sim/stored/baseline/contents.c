@@ -48,13 +48,13 @@ double baseline_rounded(double value, const struct metric *metric)
     return floor(value * baseline_steps(metric) + 0.5) / baseline_steps(metric);
 }
 
-const char *figure_name(enum figure figure)
+const char *figure_name(enum figure_id figure)
 {
     static const char *const names[FIGURES] = {"p50", "p90", "p99", "p99.9", "mean"};
     return names[figure];
 }
 
-double baseline_figure(const struct baseline *baseline, const char *metric, enum figure figure)
+double baseline_figure(const struct baseline *baseline, const char *metric, enum figure_id figure)
 {
     static const uint64_t per_thousand[FIGURE_MEAN] = {500, 900, 990, 999};
     uint32_t kept = 0;

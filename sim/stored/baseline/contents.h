@@ -59,10 +59,10 @@ double baseline_steps(const struct metric *metric);
 double baseline_rounded(double value, const struct metric *metric);
 
 /* The statistics by which a gate judges a metric. */
-enum figure { FIGURE_P50, FIGURE_P90, FIGURE_P99, FIGURE_P999, FIGURE_MEAN, FIGURES };
-const char *figure_name(enum figure figure);
+enum figure_id { FIGURE_P50, FIGURE_P90, FIGURE_P99, FIGURE_P999, FIGURE_MEAN, FIGURES };
+const char *figure_name(enum figure_id figure);
 /* Returns NaN if the metric has no values, and for p99.9 if it has fewer than 1,000. */
-double baseline_figure(const struct baseline *baseline, const char *metric, enum figure figure);
+double baseline_figure(const struct baseline *baseline, const char *metric, enum figure_id figure);
 uint64_t baseline_runs_with(const struct baseline *baseline, uint32_t outcome);
 
 #endif

@@ -20,7 +20,7 @@
 static cJSON *metric_to_json(const struct baseline *baseline, const char *metric, bool is_brief)
 {
     cJSON *object = cJSON_CreateObject();
-    for (enum figure figure = 0; figure < FIGURES; figure++) {
+    for (enum figure_id figure = 0; figure < FIGURES; figure++) {
         double value = baseline_figure(baseline, metric, figure);
         if (figure == FIGURE_P50 || figure == FIGURE_P99 || !(is_brief || isnan(value)))
             ADD_KEYS(object, KEY(figure_name(figure), isinf(value) ? tree_of_text("never ended")

@@ -22,7 +22,7 @@ static bool is_judged(const struct baseline *baseline, const char *metric)
 static struct summary_metric summarise_metric(const struct baseline *baseline, const char *metric)
 {
     struct summary_metric summary = {.name = str("%s", metric)};
-    for (enum figure figure = 0; figure < FIGURES; figure++)
+    for (enum figure_id figure = 0; figure < FIGURES; figure++)
         summary.figures[figure] = baseline_figure(baseline, metric, figure);
     return summary;
 }
@@ -66,18 +66,11 @@ static struct strs metrics_of(const struct baseline_replacement *replacement)
     return names;
 }
 
-static double figure_of(const struct baseline_summary *file, const char *metric, enum figure figure)
+static double figure_of(const struct baseline_summary *file, const char *metric,
+                        enum figure_id figure)
 {
     const struct summary_metric *found = find_metric(file, metric);
     return found ? found->figures[figure] : (double)NAN;
-}
-
-static bool has_figure_changed(const struct baseline_replacement *replacement, const char *metric,
-                               enum figure figure)
-{
-    double a = figure_of(&replacement->old, metric, figure);
-    double b = figure_of(&replacement->now, metric, figure);
-    return a != b && !(isnan(a) && isnan(b));
 }
 
 static uint64_t seed_count(const struct baseline_summary *summary)
@@ -97,7 +90,7 @@ static bool has_harm_changed(const struct baseline_replacement *replacement, uin
 }
 
 static const char *figure_text(const struct baseline_summary *file, const char *metric,
-                               enum figure figure)
+                               enum figure_id figure)
 {
     double value = figure_of(file, metric, figure);
     if (!isfinite(value))
@@ -112,7 +105,7 @@ static const char *metric_change_text(const struct baseline_replacement *replace
     bool is_new = !find_metric(&replacement->old, metric);
     bool is_gone = !find_metric(&replacement->now, metric);
     struct strs parts = {0};
-    for (enum figure figure = 0; figure < FIGURES; figure++) {
+    for (enum figure_id figure = 0; figure < FIGURES; figure++) {
         const char *a = figure_text(&replacement->old, metric, figure);
         const char *b = figure_text(&replacement->now, metric, figure);
         strs_add(&parts, IF(strcmp(a, b) != 0, "%s: %s", figure_name(figure),
@@ -163,12 +156,14 @@ cJSON *baseline_replacement_to_json(const struct baseline_replacement *replaceme
     const struct strs metrics = metrics_of(replacement);
     cJSON *results = cJSON_CreateArray(), *harms = cJSON_CreateArray();
     for (size_t i = 0; i < metrics.count; i++)
-        for (enum figure figure = 0; figure < FIGURES; figure++)
-            if (has_figure_changed(replacement, metrics.items[i], figure))
-                ADD_ITEM(results, OBJECT(KEY("metric", metrics.items[i]),
-                                         KEY("statistic", figure_name(figure)),
-                                         KEY("saved", figure_of(old, metrics.items[i], figure)),
-                                         KEY("now", figure_of(now, metrics.items[i], figure))));
+        for (enum figure_id figure = 0; figure < FIGURES; figure++) {
+            const char *metric = metrics.items[i];
+            double a = figure_of(old, metric, figure), b = figure_of(now, metric, figure);
+            if (a != b && !(isnan(a) && isnan(b)))
+                ADD_ITEM(results,
+                         OBJECT(KEY("metric", metric), KEY("statistic", figure_name(figure)),
+                                KEY("saved", a), KEY("now", b)));
+        }
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         if (has_harm_changed(replacement, row))
             ADD_ITEM(harms, OBJECT(KEY("harm", harm_row_name(row)),
