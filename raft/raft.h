@@ -415,6 +415,7 @@ struct raft_config {
     /* For a backend that `fetches`: the size of the host's snapshots, and how many entries up to
      * one's index it keeps when it compacts. */
     uint64_t snapshot_bytes, snapshot_keep;
+    uint64_t step_spread_ns; /* also for it: how much steps vary, if only elections take time */
     uint64_t snapshot_every; /* for a library, which makes its own snapshots; 0: not set */
     struct raft_append_limit append_limit; /* for a node without options.entries_max */
     struct raft_sizes sizes;               /* required if append_limit has bytes */

@@ -108,4 +108,9 @@ void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
     kraft->fetch_failed = RAFT_NONE;
     kraft->has_fetched = true;
     kraft_set_timer(kraft, kraft->options.election_min);
+    /* Kafka starts this timer only when its Raft thread gets to the reply, and the variation of
+     * that step decides whether two pre-votes cross. It decides nothing without pre-vote, where a
+     * candidate must first store its vote: 97 % of Kafka 3.9's first votes split. */
+    if (kraft->step_spread_ns && kraft->votes && kraft->options.pre_vote)
+        kraft->since_ns += kraft_random_between(kraft, 0, kraft->step_spread_ns);
 }

@@ -245,6 +245,7 @@ static void *open_backend(void *memory, const struct raft_config *config,
     kraft->voter_count = 0;
     kraft->snapshot_bytes = config->snapshot_bytes;
     kraft->snapshot_keep = config->snapshot_keep;
+    kraft->step_spread_ns = config->step_spread_ns;
     kraft->latest_snapshot = kraft->base_from = kraft->offered = durable->first - 1;
     log_load(&kraft->log, durable);
     kraft->view = (struct raft_view){.term = durable->term,

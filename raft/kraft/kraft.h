@@ -146,6 +146,7 @@ struct kraft {
     uint32_t fetch_failed; /* the voter whose fetch just failed; the next fetch avoids this voter */
 
     uint64_t snapshot_bytes, snapshot_keep; /* see struct raft_config */
+    uint64_t step_spread_ns;                /* likewise */
     uint64_t latest_snapshot;               /* index of the latest snapshot, or 0 */
     uint64_t base_from; /* the log index at which the membership in `base` took effect */
     struct kraft_download download;

@@ -36,3 +36,12 @@ uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t b
         return 0;
     return distribution_sample(&scenario->election_step, bits);
 }
+
+uint64_t election_step_spread_ns(const struct scenario *scenario)
+{
+    const struct distribution *step = &scenario->election_step;
+    step = step->hook ? distribution_unhooked(step) : step;
+    uint64_t low_ns = distribution_sample(step, UINT64_MAX / 20);
+    uint64_t high_ns = distribution_sample(step, UINT64_MAX / 20 * 19);
+    return max_u64(low_ns, high_ns) - min_u64(low_ns, high_ns); /* a mixture is not in order */
+}

@@ -10,5 +10,8 @@
  * (has_election_step). */
 void steps_watch_elections(struct world *world);
 uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t bits);
+/* Returns the width of the range that holds nine of ten election steps; 0 without
+ * has_election_step. */
+uint64_t election_step_spread_ns(const struct scenario *scenario);
 
 #endif
