@@ -69,6 +69,23 @@ holds "a client of Kafka 3.9 asks only the brokers that were unfenced in its las
     --set cluster.raft.preset=kraft-3.9
 holds "  and one of Kafka 4 returns to its bootstrap servers" trace_satisfies 'after(51) | any(.record == "acked")' "$turns"
 
+# Real Kafka 4.3.1 stalls for 30.6 s and 60.8 s (tests/live/kafka/hung-leader*).
+hang='{"at": "50s", "do": "pause", "node": "partition-leader:t/0"}'
+returned='{"at": "10s", "for": "25s", "do": "crash", "node": "n1"}'
+two=(--set cluster.nodes=3 --set 'topics[0].replication_factor=2' --set duration=120s)
+for seed in 1 2 3; do
+    holds "a hung leader costs one request timeout (seed $seed)" stalls_for 30 32 "$hang" "${two[@]}" --seed $seed
+    holds "  but two if the producer knows no other broker, and asks it again as a bootstrap server" \
+        stalls_for 60 62 "$returned, $hang" "${two[@]}" --seed $seed
+done
+holds "  and one if it knows a third broker" stalls_for 30 32 "$returned, $hang" --set duration=120s
+
+idle=(--set 'clients[0].produce.every=20s' --set duration=50s)
+holds "a producer notices at once that its idle connection was closed" \
+    trace_satisfies 'after(30) | sent("metadata")[0].s | within(30; 30.1)' '{"at": "30s", "do": "crash", "node": "n1"}' "${idle[@]}"
+holds "  but not that the broker lost its power" trace_satisfies 'after(30) | sent("metadata") | all(.s > 45)' \
+    '{"at": "30s", "do": "crash", "node": "n1", "power": true}' "${idle[@]}"
+
 # With long broker sessions, n1 remains the leader and the coordinator while it is paused.
 plan base "$(jq '.cluster.nodes = 2 | .topics[0].replication_factor = 1 | .elector.timeout = "200s" |
     .topics += [{name: "__consumer_offsets", partitions: 1, replication_factor: 1}] |

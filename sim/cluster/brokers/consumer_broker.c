@@ -273,7 +273,7 @@ void consumers_watch(struct world *world)
 static void reset_connections(struct world *world, struct consumer *consumer, uint32_t broker)
 {
     struct consumer_requests all = requests_to_broker(consumer, broker);
-    send_reset_for_metadata_request(world, &consumer->client, broker);
+    link_send_reset(world, &consumer->client, broker);
     for (size_t i = 0; i < countof(all.items); i++) {
         if (all.items[i]->to != broker)
             continue;

@@ -6,6 +6,7 @@
 #define BACKOFF_MAX_NS NS_PER_S
 #define REBOOTSTRAP_NS (300 * NS_PER_S)  /* metadata.recovery.rebootstrap.trigger.ms */
 #define METADATA_AGE_NS (300 * NS_PER_S) /* metadata.max.age.ms */
+#define IDLE_MAX_NS (540 * NS_PER_S)     /* connections.max.idle.ms */
 
 void network_client_open(struct world *world, struct network_client *client, uint32_t number,
                          const struct client_hooks *hooks)
@@ -26,7 +27,7 @@ void network_client_open(struct world *world, struct network_client *client, uin
                                       .links = client->links,
                                       .listed = client->listed,
                                       .brokers = world->state.scenario->brokers,
-                                      .refresh = {.timer_ns = NS_MAX}};
+                                      .refresh = {.timer_ns = NS_MAX, .bootstraps = true}};
     must(client->links != NULL);
     for (size_t i = 0; i < links; i++)
         client->links[i] = (struct broker_link){0};
@@ -88,6 +89,12 @@ void link_send(struct world *world, struct client_message *message, uint64_t bit
                world->state.now_ns + exponential_backoff_ns(RTO_MIN_NS, losses, RTO_MAX_NS), lost);
 }
 
+static bool is_link_idle(const struct network_client *client, uint32_t broker)
+{
+    const struct broker_link *link = &client->links[broker];
+    return link->connected && link->requests == 0 && client->refresh.to != broker;
+}
+
 void link_dial(const struct world *world, struct network_client *client, uint32_t broker)
 {
     struct broker_link *link = &client->links[broker];
@@ -127,6 +134,8 @@ void link_close(struct world *world, struct network_client *client, uint32_t bro
     link->retry_ns = now_ns + client_backoff_ns(client, RECONNECT_BACKOFF_NS, ++link->failures);
     link->arrives_ns[0] = link->arrives_ns[1] = 0;
     if (refresh->to == broker) {
+        if (refresh->bootstraps)
+            link->bootstrap_until_ns = 0;
         refresh->to = RAFT_NONE;
         refresh->repeats = 0;
         refresh->retry_ns =
@@ -268,11 +277,20 @@ void link_count_answer(struct world *world, struct network_client *client, uint3
                    metadata_request_event(client, ANSWER_REQUEST));
 }
 
-void send_reset_for_metadata_request(struct world *world, struct network_client *client,
-                                     uint32_t broker)
+void link_send_reset(struct world *world, struct network_client *client, uint32_t broker)
 {
     if (client->refresh.to == broker)
         send_metadata_message(world, client, ANSWER_NOTHING);
+    if (world->nodes[broker].unpowered)
+        return;
+    client->links[broker].bootstrap_until_ns = 0;
+    if (!is_link_idle(client, broker))
+        return;
+    struct client_message closed = {.client = client->number,
+                                    .label = {.kind = RAFT_MSG_METADATA_REPLY, .from = broker},
+                                    .arrives = metadata_request_event(client, ANSWER_CLOSED)};
+    closed.arrives.node = broker;
+    net_client(world, &closed, client_draw(client));
 }
 
 /* ---- metadata: at the client ---- */
@@ -294,12 +312,21 @@ static uint64_t link_load_rank(const struct broker_link *link, uint64_t now_ns)
     return link->retry_ns <= now_ns ? REQUESTS_MAX + 1 + link->closed_ns : UINT64_MAX;
 }
 
+/* Ranks a bootstrap server likewise: an open connection first, then the one asked longest ago.
+ * The client does not know that it is the same broker, so it may ask a hung leader again. */
+static uint64_t bootstrap_rank(const struct broker_link *link, uint64_t now_ns)
+{
+    return now_ns < link->bootstrap_until_ns ? 0 : 1 + link->bootstrap_ns;
+}
+
 uint32_t least_loaded_broker(const struct world *world, struct network_client *client)
 {
     uint32_t best = RAFT_NONE, ties = 0;
     uint64_t least = UINT64_MAX;
     for (uint32_t id = 0; (id = raft_set_next(&client->brokers, id));) {
-        uint64_t load = link_load_rank(&client->links[id], world->state.now_ns);
+        const struct broker_link *link = &client->links[id];
+        uint64_t load = client->refresh.bootstraps ? bootstrap_rank(link, world->state.now_ns)
+                                                   : link_load_rank(link, world->state.now_ns);
         if (load > least || load == UINT64_MAX)
             continue;
         ties = load < least ? 1 : ties + 1;
@@ -321,8 +348,10 @@ static void maybe_rebootstrap(const struct world *world, struct network_client *
     for (uint32_t id = 0; (id = raft_set_next(&client->brokers, id));)
         if (client->links[id].retry_ns <= now_ns && now_ns < refresh->rebootstrap_ns)
             return;
-    if (kafka_clients_rebootstrap(world->state.scenario))
-        client->brokers = world->state.scenario->brokers;
+    if (!kafka_clients_rebootstrap(world->state.scenario))
+        return;
+    client->brokers = world->state.scenario->brokers;
+    refresh->bootstraps = true;
 }
 
 /* Returns when the metadata request in flight times out, or else when the next one may be sent.
@@ -362,6 +391,8 @@ static void send_metadata_request(struct world *world, struct network_client *cl
         refresh->retry_ns = world->state.now_ns + RECONNECT_BACKOFF_NS;
         return;
     }
+    if (refresh->bootstraps)
+        client->links[broker].bootstrap_ns = world->state.now_ns + 1;
     refresh->number++;
     refresh->turn = client->links[refresh->to].sent;
     refresh->queued = false;
@@ -408,7 +439,9 @@ static void on_metadata_reply(struct world *world, struct network_client *client
 {
     struct refresh *refresh = &client->refresh;
     world_emit(world, metadata_trace_record(RECORD_DELIVERED, client, ANSWER_ACKED));
-    refresh->wanted = false;
+    if (refresh->bootstraps)
+        client->links[refresh->to].bootstrap_until_ns = world->state.now_ns + IDLE_MAX_NS;
+    refresh->wanted = refresh->bootstraps = false;
     refresh->failures = 0;
     refresh->rebootstrap_ns = 0;
     if (raft_set_next(&refresh->brokers, 0))
@@ -427,6 +460,12 @@ void handle_metadata_event(struct world *world, struct event *event)
     struct refresh *refresh = &client->refresh;
     if (event->input == ANSWER_DUE) {
         on_refresh_timer(world, client);
+        return;
+    }
+    if (event->input == ANSWER_CLOSED) {
+        /* A request that was sent in the meantime gets its own reset. */
+        if (is_link_idle(client, event->node))
+            link_close(world, client, event->node);
         return;
     }
     if (!refresh->to || refresh->number != event->number >> 32)

@@ -32,11 +32,15 @@ struct broker_link {
     uint64_t closed_ns;     /* time of the last disconnect */
     uint64_t retry_ns;      /* earliest time for the next dial */
     uint64_t arrives_ns[2]; /* arrival of the latest request and answer; keeps messages in order */
+    /* A client treats a bootstrap server as another node, with a connection of its own. */
+    uint64_t bootstrap_ns;       /* when it last asked this server, plus 1; 0 if it never did */
+    uint64_t bootstrap_until_ns; /* until when that connection stays open */
 };
 
 /* A client's requests for metadata: one is in flight at a time. */
 struct refresh {
     bool wanted;
+    bool bootstraps;  /* the client asks its bootstrap servers, until one answers */
     bool crowded_out; /* due, but every connection is full or backing off */
     bool queued;      /* the request has arrived, and waits for earlier ones */
     uint32_t turn;    /* the request is served once broker_link.answered reaches this */
@@ -132,10 +136,9 @@ void request_metadata_refresh(struct world *world, struct network_client *client
 /* Sends a waiting metadata request, if there is one. Call it when an answer frees a slot on a
  * connection, so that metadata goes before other requests. */
 void send_waiting_metadata_request(struct world *world, struct network_client *client);
-/* Call it when a broker stops. If the client's metadata request is at that broker, the client gets
- * a connection reset. */
-void send_reset_for_metadata_request(struct world *world, struct network_client *client,
-                                     uint32_t broker);
+/* Call it when a broker stops. Resets the client's connection if it is idle, or carries a metadata
+ * request. The producer or consumer resets its own requests. */
+void link_send_reset(struct world *world, struct network_client *client, uint32_t broker);
 /* Handles EVENT_METADATA: a timer, request or answer of a client's metadata refresh. */
 void handle_metadata_event(struct world *world, struct event *event);
 

@@ -31,6 +31,7 @@ enum produce_answer {
     ANSWER_NOTHING,    /* the connection broke */
     ANSWER_LOST,       /* without tcp: it is time to send again what a link has lost */
     ANSWER_DUE,        /* a back-off or a timeout of the client may have ended */
+    ANSWER_CLOSED,     /* no request was in flight, and the broker's process has exited */
 };
 
 /* The size of *count records from an offset on. Lowers *count to what one message carries. */

@@ -302,12 +302,10 @@ void producers_reset(struct world *world, uint32_t broker)
         if (!producer->client.links)
             continue;
         cancel_delayed_produce(&producer->pipelines[broker].delayed);
-        if (!producer->client.links[broker].connected)
-            continue;
-        send_reset_for_metadata_request(world, &producer->client, broker);
+        link_send_reset(world, &producer->client, broker);
         struct pipeline *pipeline = &producer->pipelines[broker];
         uint32_t count = producer->client.links[broker].requests;
-        if (count == 0)
+        if (count == 0 || !producer->client.links[broker].connected)
             continue;
         pipeline->broken = true;
         pipeline_transmit(world, &pipeline->requests[count - 1], broker, ANSWER_NOTHING);
