@@ -65,3 +65,22 @@ done
 expect "a sweep with such links is stored" 0 "$program" sweep "$folder/far.json" --runs 2 --store "$folder/far.db"
 holds "  with their directions" test \
     "$(sqlite3 "$folder/far.db" 'SELECT defaults FROM sweep' | jq -r '.["network.links[1].both"]')" = true
+
+# ---- idle connections ----
+
+# Linux needs 745 ms for 1 MB on a path of 100 ms, each time, unless the connection was kept busy.
+plan large '{"duration": "45s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "network": {"rtt": "100ms"},
+    "timeline": [{"at": "20s", "do": "propose", "node": "leader", "size": "1MB"},
+                 {"at": "40s", "do": "propose", "node": "leader", "size": "1MB"}]}'
+second_write_takes() # least and most ms, flags
+{
+    "$program" run "$folder/large.json" --format trace "${@:3}" | jq -es --argjson least "$1" --argjson most "$2" '
+        map(select(.record == "committed")) | min_by(-.index).at_ns / 1e6 - 40000 | debug |
+        . >= $least and . <= $most'
+}
+small() { echo "clients=[{\"propose\": {\"every\": \"$1\", \"from\": \"19.9s\", \"until\": \"39.95s\"}}]"; }
+holds "a large write on an idle connection begins with slow start again" second_write_takes 700 750
+holds "  also after small writes with long pauses" second_write_takes 700 750 --set "$(small 2s)"
+holds "  but not after frequent ones" second_write_takes 100 300 --set "$(small 100ms)"
+holds "  and a pause of one retransmission timeout only halves the window" \
+    second_write_takes 200 400 --set 'timeline[0].at=38.9s'

@@ -48,10 +48,6 @@ void route_choose_mode(struct world *world, struct route *route);
 /* Returns true if the route still simulates packets although no fault is left on it. */
 bool route_is_recovering(const struct world *world, const struct route *route);
 void route_start_packet_simulation(struct world *world, struct route *route);
-/* Returns true if a request of this size may skip packet simulation, because it fits into one
- * congestion window. `channel` must have an open connection. */
-bool route_sends_at_once(const struct world *world, const struct route *route, uint32_t channel,
-                         uint64_t bytes);
 bool route_has_heartbeat(const struct world *world, const struct route *route);
 /* Handles the route's timer (EVENT_ROUTE): checks timeouts, and sends the messages and packets that
  * are due. On the fast path, it sends only hashicorp/raft's separate heartbeats. */

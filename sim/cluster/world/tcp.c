@@ -94,8 +94,7 @@ static uint64_t timer_expiry_ns(const struct tcp *tcp, uint64_t now_ns, uint64_t
     return now_ns + wait_ns + slot_ns - (tcp->uptime_ns + now_ns + wait_ns) % slot_ns;
 }
 
-/* Returns the retransmission timeout, doubled for each consecutive timeout. */
-static uint64_t rto_ns(const struct tcp *tcp)
+uint64_t tcp_rto_ns(const struct tcp *tcp)
 {
     uint64_t first_ns = min_u64(round_up_to_jiffies(tcp->rtt_ns + tcp->margin_ns), RTO_MAX_NS);
     return min_u64(first_ns << tcp->timeouts, RTO_MAX_NS);
@@ -103,7 +102,8 @@ static uint64_t rto_ns(const struct tcp *tcp)
 
 static void restart_retransmission_timer(struct tcp *tcp, uint64_t now_ns)
 {
-    tcp->timeout_ns = tcp->acked < tcp->sent ? timer_expiry_ns(tcp, now_ns, rto_ns(tcp)) : NS_MAX;
+    tcp->timeout_ns =
+        tcp->acked < tcp->sent ? timer_expiry_ns(tcp, now_ns, tcp_rto_ns(tcp)) : NS_MAX;
     tcp->probe_ns = NS_MAX;
 }
 
@@ -111,7 +111,7 @@ static void restart_retransmission_timer(struct tcp *tcp, uint64_t now_ns)
  * (tcp_rto_delta_us). */
 static uint64_t rto_left_ns(const struct tcp *tcp, uint64_t now_ns)
 {
-    return max_u64(tcp->segments[tcp->first].sent_ns + rto_ns(tcp), now_ns) - now_ns;
+    return max_u64(tcp->segments[tcp->first].sent_ns + tcp_rto_ns(tcp), now_ns) - now_ns;
 }
 
 /* Schedules a tail loss probe (RFC 8985, section 7.2; tcp_schedule_loss_probe). With only one
@@ -123,7 +123,7 @@ static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
     uint64_t wait_ns = 2 * tcp->rtt_ns + (out == 1 ? RTO_MIN_NS : PROBE_MIN_NS);
     if (out == 0 || tcp_is_recovering(tcp))
         return;
-    uint64_t left_ns = advanced ? rto_ns(tcp) : rto_left_ns(tcp, now_ns);
+    uint64_t left_ns = advanced ? tcp_rto_ns(tcp) : rto_left_ns(tcp, now_ns);
     tcp->probe_ns = timer_expiry_ns(tcp, now_ns, left_ns ? min_u64(wait_ns, left_ns) : wait_ns);
     tcp->timeout_ns = NS_MAX;
 }
@@ -164,6 +164,14 @@ static void begin_recovery(struct tcp *tcp)
     tcp->window = tcp->threshold = cubic_cut(&tcp->cubic, tcp->window);
     tcp->recover = tcp->sent;
     tcp->send_now = tcp->fast_recovery = true;
+}
+
+void tcp_restart_window(struct tcp *tcp, uint32_t window)
+{
+    if (window >= tcp->window)
+        return;
+    tcp->threshold = (uint32_t)max_u64(tcp->threshold, tcp->window * 3 / 4);
+    tcp->window = window;
 }
 
 /* Updates the congestion window after `packets` were acknowledged. During loss recovery, the sender
@@ -441,6 +449,8 @@ static struct tcp_segment *send_new_segment(struct tcp *tcp, uint64_t now_ns)
     tcp->sent = segment->data.to;
     tcp->replies |= now_ns < tcp->reply_by_ns;
     if (out == 0) {
+        uint64_t idle_ns = max_u64(now_ns, tcp->sent_ns) - tcp->sent_ns;
+        tcp_restart_window(tcp, tcp_window_after_idle(tcp->window, idle_ns, tcp_rto_ns(tcp)));
         tcp->window_was_full = false;
         restart_retransmission_timer(tcp, now_ns);
     }
@@ -460,7 +470,7 @@ static struct tcp_range send_next_segment(struct tcp *tcp, uint64_t now_ns)
         return (struct tcp_range){0};
     struct tcp_segment *segment =
         any_lost ? resend_lost_segment(tcp, now_ns) : send_new_segment(tcp, now_ns);
-    segment->sent_ns = now_ns;
+    segment->sent_ns = tcp->sent_ns = now_ns;
     segment->number = ++tcp->transmissions;
     tcp->window_was_full |= tcp->counts[SEGMENT_IN_FLIGHT] >= tcp->window;
     tcp->send_now = false;

@@ -54,6 +54,7 @@ struct tcp {
     struct tcp_segment *segments; /* [first, end) hold the bytes from acked to sent */
     size_t first, end, room;
     uint64_t transmissions;
+    uint64_t sent_ns;   /* when data was last sent */
     uint64_t resent_ns; /* time of the last retransmission, or 0 */
     uint32_t counts[SEGMENT_STATES];
     uint32_t window, threshold; /* congestion window and end of slow start, in packets */
@@ -102,6 +103,21 @@ void tcp_skip_acknowledgements(struct tcp *tcp);
 /* Updates the round-trip estimate when packet simulation resumes, as if `count` packets had each
  * been acknowledged after `rtt_ns`. */
 void tcp_add_rtt_samples(struct tcp *tcp, uint64_t count, uint64_t rtt_ns);
+
+/* Returns the retransmission timeout, doubled for each consecutive timeout. */
+uint64_t tcp_rto_ns(const struct tcp *tcp);
+
+/* Returns what is left of a congestion window after an idle time. Each retransmission timeout
+ * without data halves it, down to the first window (Linux: tcp_cwnd_restart). */
+static inline uint32_t tcp_window_after_idle(uint32_t window, uint64_t idle_ns, uint64_t rto_ns)
+{
+    for (; window > TCP_WINDOW_FIRST && idle_ns > rto_ns; idle_ns -= rto_ns)
+        window = (uint32_t)max_u64(window / 2, TCP_WINDOW_FIRST);
+    return window;
+}
+
+/* Lowers the window to such a value. Slow start can then regain three quarters of the old one. */
+void tcp_restart_window(struct tcp *tcp, uint32_t window);
 
 static inline bool tcp_is_recovering(const struct tcp *tcp)
 {

@@ -7,8 +7,11 @@ void traffic_take_over(struct traffic *traffic, const struct connection *connect
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         const struct connection_end *end = &connection->ends[name];
         struct traffic_end *followed = &traffic->ends[name];
-        *followed =
-            (struct traffic_end){.arrives_ns = end->arrives_ns, .replies = end->tcp.replies};
+        *followed = (struct traffic_end){.arrives_ns = end->arrives_ns,
+                                         .replies = end->tcp.replies,
+                                         .window = end->tcp.window,
+                                         .window_ns = end->tcp.sent_ns,
+                                         .rto_ns = tcp_rto_ns(&end->tcp)};
         if (end->tcp.acked == end->tcp.sent)
             continue;
         uint64_t ack_ns = connection->ends[!name].tcp.ack_ns;
@@ -64,6 +67,8 @@ void traffic_hand_back(struct traffic *traffic, struct connection *connection, u
         struct connection_end *real = &connection->ends[name];
         real->arrives_ns = max_u64(real->arrives_ns, end->arrives_ns);
         real->tcp.replies = end->replies;
+        real->tcp.sent_ns = max_u64(real->tcp.sent_ns, end->sent_ns);
+        tcp_restart_window(&real->tcp, (uint32_t)max_u64(end->window, TCP_WINDOW_FIRST));
         add_round_trips(&real->tcp, end->count - (end->ack_ns != 0), trips, chance_draw(key, name));
         real->tcp.rtt_ns += end->ack_delay_ns;
     }

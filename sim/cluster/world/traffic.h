@@ -1,7 +1,7 @@
 /* Follows the messages that a connection carries on the fast path (route.h), where no packets are
  * simulated. It keeps what TCP needs in order to take over again: the order of arrivals, the last
- * unacknowledged packet, and the delayed acknowledgements that lengthen the retransmission
- * timeout. */
+ * unacknowledged packet, the delayed acknowledgements that lengthen the retransmission timeout, and
+ * the pauses that shrink the congestion window. */
 #ifndef SIM_CLUSTER_WORLD_TRAFFIC_H
 #define SIM_CLUSTER_WORLD_TRAFFIC_H
 
@@ -19,6 +19,10 @@ struct traffic_end {
     uint32_t ack_delay_ns;  /* what delayed acknowledgements add to the smoothed round trip */
     bool replies;           /* as in struct tcp */
     bool ack_was_simulated; /* the acknowledgement left before the fast path began */
+    /* The congestion window as of window_ns, or 0 for a new connection. It shrinks in pauses that
+     * exceed rto_ns. */
+    uint32_t window;
+    uint64_t window_ns, rto_ns;
 };
 
 /* A zeroed value describes a new connection. */
@@ -49,6 +53,13 @@ static inline uint64_t traffic_packets_for(const struct traffic_end *end, uint64
         return 1;
     uint64_t before = (end->sent_ns == now_ns ? end->bytes : 0) + TCP_PAYLOAD_MAX - 1;
     return (before + bytes) / TCP_PAYLOAD_MAX - before / TCP_PAYLOAD_MAX;
+}
+
+/* Returns the congestion window for a write at `now_ns`. */
+static inline uint32_t traffic_window(const struct traffic_end *end, uint64_t now_ns)
+{
+    return end->window ? tcp_window_after_idle(end->window, now_ns - end->window_ns, end->rto_ns)
+                       : TCP_WINDOW_FIRST;
 }
 
 /* Returns true if the other end has acknowledged the last write of `end` with a packet of its own,
@@ -102,6 +113,10 @@ static inline uint64_t traffic_write(struct traffic_end *end, struct traffic_end
         !peer->ack_ns && !peer->replies && !end->ack_delay_ns && !end->ack_was_simulated;
     end->ack_ns = never_delays ? arrives_ns : traffic_plan_ack(end, peer, now_ns, arrives_ns);
     end->arrives_ns = arrives_ns;
+    if (end->window > TCP_WINDOW_FIRST) {
+        end->window = traffic_window(end, now_ns);
+        end->window_ns = now_ns;
+    }
     if (end->sent_ns == now_ns) {
         end->bytes += bytes;
     } else {
