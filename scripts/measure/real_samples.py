@@ -21,7 +21,10 @@ ACTIONS = {"kill": "crash", "pause": "pause", "stop": "stop", "restart": "crash"
 # Each system's longest election timeout. It sets when a fault begins, and how long a pause and a run last.
 TIMEOUT_MS = {"etcd-3.4": 2000, "etcd-3.5": 2000, "swarm": 20000, "hashicorp": 2000, "hashicorp-1.6": 2000,
               "consul-1.19": 10000, "vault": 10000, "dqlite": 6000, "nats": 9000, "rabbitmq": 600,
-              "rabbitmq-silent": 11000, "nacos": 10000, "keeper": 2000, "mongodb": 11500, "ozone-om": 10400}
+              "rabbitmq-silent": 11000, "nacos": 10000, "keeper": 2000, "mongodb": 11500, "ozone-om": 10400,
+              "kubespray": 10000, "openshift-slower": 5000, "kudu": 2250}
+# These were recorded while a client wrote every 100 ms. Each write restarts the followers' timers.
+UNDER_WRITES = ("kubespray", "openshift-slower", "kudu")
 LIVE_CASES = ("etcd-3.4-kill", "etcd-3.6-kill", "nomad-kill", "kafka-3.9-pause", "kafka-4.0-pause", "kafka-4.1-pause",
               "kafka-4.3-pause")
 
@@ -71,13 +74,15 @@ def quantile(values: list[float], share: float) -> float:
 
 
 def loopback(preset: str, fault: str, weight: int = 1, nodes: int = 3) -> Setup:
-    """Simulates a fault of scripts/real/record-faults on an idle cluster, whose data is in memory."""
+    """Simulates a fault of scripts/real/record-faults on a cluster whose data is in memory."""
     how, whom = fault.split("-")
     timeout = TIMEOUT_MS[preset]
     action: dict[str, Any] = {"do": ACTIONS[how], "node": whom, "at": f"{5 * timeout}ms"}
     scenario = {"name": fault, "duration": f"{12 * timeout}ms", "cluster": {"nodes": nodes, "raft": {"preset": preset}},
                 "network": {"transport": "tcp", "latency": {"lognormal": ["300us", 0.8]}}, "disk": {"fsync": "100us"},
                 "timeline": [action]}
+    if preset in UNDER_WRITES:
+        scenario["clients"] = [{"propose": {"every": "100ms"}}]
     if whom == "follower":
         length = round(1.3 * timeout) if how == "pause" else 1000
         action["for"], scenario["duration"] = f"{length}ms", f"{8 * timeout + length}ms"
@@ -96,7 +101,8 @@ def series_on_loopback(faults: list[tuple[str, str, str, Outcome]]) -> Iterator[
         found[preset, ran, SERIES_OF_FAULT[fault]].append((fault, outcome))
     for (preset, ran, kind), members in found.items():
         counts = collections.Counter(fault for fault, _ in members)
-        yield Series(preset, ran, kind, "", [loopback(preset, fault, count) for fault, count in sorted(counts.items())],
+        yield Series(preset, ran, kind, "under writes" if preset in UNDER_WRITES else "",
+                     [loopback(preset, fault, count) for fault, count in sorted(counts.items())],
                      [outcome for _, outcome in members])
 
 
