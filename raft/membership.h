@@ -64,4 +64,12 @@ static inline size_t quorum_copies(size_t voters, size_t arbiters)
     return majority < with_log ? majority : with_log;
 }
 
+/* The same for this many voters with these roles. Beside delayed voters, it can be more copies than
+ * the others can make. */
+static inline size_t quorum_copies_with(const struct raft_restrictions *roles, size_t voters)
+{
+    return quorum_copies(voters,
+                         raft_set_count(&roles->arbiters) - raft_set_count(&roles->delayed));
+}
+
 #endif

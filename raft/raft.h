@@ -177,7 +177,8 @@ struct raft_members {
 /* Voters with fewer duties than the others. These are fixed for the whole run. */
 struct raft_restrictions {
     struct raft_set never_lead; /* includes the arbiters */
-    struct raft_set arbiters;   /* they store only a term and a vote */
+    struct raft_set arbiters;   /* they store only a term and a vote; includes the delayed ones */
+    struct raft_set delayed;    /* they store no entry in time, but count as voters with a log */
 };
 
 const char *raft_role_name(enum raft_role role);

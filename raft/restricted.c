@@ -24,7 +24,8 @@ uint64_t restricted_copied_index(const struct core *core)
     must(core->view.configured < core->log.first && !members_joint(&core->members));
     size_t arbiters = 0;
     for (uint32_t i = 0; i < core->voter_count; i++)
-        arbiters += core->peers[core->voters[i]].arbiter;
+        arbiters += core->peers[core->voters[i]].arbiter &&
+                    !raft_set_has(&core->restrictions->delayed, core->peers[core->voters[i]].id);
     uint64_t copied = 0;
     for (uint32_t i = 0; i < core->voter_count; i++) {
         uint64_t index = core->peers[core->voters[i]].match;

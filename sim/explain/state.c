@@ -218,7 +218,9 @@ static const char *idle_leader_text(const struct explain *explain, uint32_t lead
     if (!node_may_lead(explain->page.scenario, leader))
         return "accepts no commands, because it leads only to hand over to a voter that may lead.";
     if (!health_commits(explain->cluster, leader))
-        return scenario_has_arbiters(explain->page.scenario)
+        return raft_set_count(&explain->page.scenario->restrictions.delayed)
+                   ? "too few voters can store its entries, because some are delayed."
+               : scenario_has_arbiters(explain->page.scenario)
                    ? "too few voters can store its entries, because an arbiter has no log."
                    : "too few voters can write to their disks.";
     if (health_is_stuck(explain->cluster, leader)) {

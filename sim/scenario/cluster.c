@@ -44,6 +44,10 @@ const struct field cluster_fields[] = {
           "the voters that store no log and never lead. A commit needs as many copies as a "
           "majority of all voters, or all voters with a log if those are fewer"),
      .example = "[\"n3\"]"},
+    {PART("delayed", read_delayed, "node_list",
+          "the voters that never lead, and store entries too late for any write, such as MongoDB's "
+          "delayed members. Unlike arbiters, they count as voters with a log"),
+     .example = "[\"n3\"]"},
     {PART("brokers", read_brokers, "members",
           "the nodes that store partitions, as a list or a number N for the first N nodes. The "
           "other nodes are controllers; default: all nodes")},

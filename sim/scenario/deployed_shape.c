@@ -137,10 +137,12 @@ static const char *name_of_voter(const cJSON *cluster, uint32_t position)
 static void add_roles(struct json *json, struct json_mark mark, uint32_t voters,
                       struct cluster_shape *shape)
 {
-    static const char *const keys[] = {
-        [VOTER_NEVER_LEADS] = "never_lead", [VOTER_ARBITER] = "arbiters"};
+    static const char *const keys[] = {[VOTER_NEVER_LEADS] = "never_lead",
+                                       [VOTER_DELAYED] = "delayed",
+                                       [VOTER_ARBITER] = "arbiters"};
     cJSON *cluster = json_member(json->root, "cluster");
-    bool has_own = json_member(cluster, "never_lead") || json_member(cluster, "arbiters");
+    bool has_own = json_member(cluster, "never_lead") || json_member(cluster, "delayed") ||
+                   json_member(cluster, "arbiters");
     if (has_own || voters < shape->facts[SHAPE_VOTERS].value)
         shape_override_roles(shape);
     for (enum voter_role role = VOTER_NEVER_LEADS; !has_own && role <= VOTER_ARBITER; role++) {

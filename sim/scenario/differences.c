@@ -259,7 +259,8 @@ bool scenarios_have_same_settings(const struct scenario *first, const struct sce
         same = have_same_node_options(&first->nodes[id], &second->nodes[id]) &&
                have_same_append_limit(first, second, id) &&
                node_may_lead(first, id) == node_may_lead(second, id) &&
-               node_is_arbiter(first, id) == node_is_arbiter(second, id);
+               node_is_arbiter(first, id) == node_is_arbiter(second, id) &&
+               node_is_delayed(first, id) == node_is_delayed(second, id);
     for (uint32_t i = 0; same && i < first->layout.topic_count; i++)
         same = have_same_topic_options(&first->topics[i], &second->topics[i]);
     return same;

@@ -23,6 +23,7 @@ bool read_voters(struct reader *reader, const cJSON *value, void *member);
 bool read_controllers(struct reader *reader, const cJSON *value, void *member);
 bool read_never_lead(struct reader *reader, const cJSON *value, void *member);
 bool read_arbiters(struct reader *reader, const cJSON *value, void *member);
+bool read_delayed(struct reader *reader, const cJSON *value, void *member);
 /* Refuses voters that never lead, and arbiters, where they cannot be simulated. Call it once the
  * whole scenario is bound. */
 bool check_restrictions(const struct reader *reader, const cJSON *cluster);

@@ -1,4 +1,4 @@
-/* The keys "never_lead" and "arbiters" of the part "cluster". */
+/* The keys "never_lead", "arbiters" and "delayed" of the part "cluster". */
 #include "sim/scenario/read.h"
 #include "sim/scenario/standbys.h"
 
@@ -25,6 +25,12 @@ bool read_arbiters(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
     return read_restricted(reader, value, &reader->scenario->restrictions.arbiters);
+}
+
+bool read_delayed(struct reader *reader, const cJSON *value, void *member)
+{
+    return read_restricted(reader, value, &reader->scenario->restrictions.delayed) &&
+           read_arbiters(reader, value, member);
 }
 
 /* Returns the option with which a node changes the members by itself, or NULL. */
@@ -58,18 +64,19 @@ static bool check_arbiter(const struct reader *reader, const cJSON *key, uint32_
 {
     const struct scenario *scenario = reader->scenario;
     const struct node_plan *node = &scenario->nodes[id];
+    const char *role = node_is_delayed(scenario, id) ? "delayed" : "an arbiter";
     if (!raft_set_has(&scenario->members.voters, id))
-        return refuse_value(reader, key, "node %s is not a voter, so it cannot be an arbiter",
-                            node->name);
+        return refuse_value(reader, key, "node %s is not a voter, so it cannot be %s", node->name,
+                            role);
     if (node->first_count)
-        return refuse_value(reader, key, "node %s is an arbiter, so it cannot start with a log",
-                            node->name);
+        return refuse_value(reader, key, "node %s is %s, so it cannot start with a log", node->name,
+                            role);
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].endpoints_given &&
             raft_set_has(&scenario->clients[i].endpoints, id))
-            return refuse_value(
-                reader, key, "node %s is an arbiter, so it cannot be in a client's \"endpoints\"",
-                node->name);
+            return refuse_value(reader, key,
+                                "node %s is %s, so it cannot be in a client's \"endpoints\"",
+                                node->name, role);
     return true;
 }
 
@@ -81,12 +88,13 @@ static bool check_arbiters(const struct reader *reader, const cJSON *key)
         if (!check_arbiter(reader, key, id))
             return false;
     if (json_member(reader->json->root, "topics"))
-        return refuse_value(reader, key, "\"arbiters\" cannot be combined with \"topics\"");
+        return refuse_value(reader, key, "\"%s\" cannot be combined with \"topics\"", key->string);
     const char *change = what_changes_members(scenario);
-    return !change || refuse_value(reader, key,
-                                   "\"arbiters\" cannot be combined with \"%s\", because "
-                                   "membership changes beside an arbiter are not simulated",
-                                   change);
+    return !change ||
+           refuse_value(reader, key,
+                        "\"%s\" cannot be combined with \"%s\", because membership changes "
+                        "beside a voter without a log are not simulated",
+                        key->string, change);
 }
 
 bool check_restrictions(const struct reader *reader, const cJSON *cluster)
@@ -95,7 +103,10 @@ bool check_restrictions(const struct reader *reader, const cJSON *cluster)
     if (!scenario->has_restrictions)
         return true;
     bool has_arbiters = scenario_has_arbiters(scenario);
-    const cJSON *key = json_member(cluster, has_arbiters ? "arbiters" : "never_lead");
+    bool has_delayed = raft_set_count(&scenario->restrictions.delayed) > 0;
+    const cJSON *key = json_member(cluster, has_delayed    ? "delayed"
+                                            : has_arbiters ? "arbiters"
+                                                           : "never_lead");
     bool any_may_lead = false;
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct node_plan *node = &scenario->nodes[id];

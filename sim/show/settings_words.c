@@ -208,10 +208,12 @@ static const char *network_loss_text(const struct scenario *scenario)
 /* Returns the voters with a role, as in " (1 arbiter, 1 never leads)", or "". */
 static const char *roles_text(const struct scenario *scenario)
 {
-    uint32_t arbiters = raft_set_count(&scenario->restrictions.arbiters);
-    uint32_t others = raft_set_count(&scenario->restrictions.never_lead) - arbiters;
+    uint32_t delayed = raft_set_count(&scenario->restrictions.delayed);
+    uint32_t arbiters = raft_set_count(&scenario->restrictions.arbiters) - delayed;
+    uint32_t others = raft_set_count(&scenario->restrictions.never_lead) - arbiters - delayed;
     return IF(scenario->has_restrictions, " (%s)",
               JOIN(", ", arbiters ? str_counted(arbiters, "arbiter") : "",
+                   IF(delayed, "%u delayed", delayed),
                    IF(others, "%u never lead%s", others, others == 1 ? "s" : "")));
 }
 

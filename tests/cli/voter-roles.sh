@@ -20,6 +20,21 @@ tells "  and both roles are listed" "n2 never leads, n3 is an arbiter"
 expect "one hidden member leaves a successor, whose priority may be any other" 0 crash mongodb hidden.js
 tells "  and only priority 0 is a role" "; n3 never leads (priority, line 4)"
 
+late=', priority: 0, hidden: true, secondaryDelaySecs: 3600'
+members one-delayed '' "$late"
+expect "a delayed member is no copy, so one crash stops the writes" 1 crash mongodb one-delayed.js
+holds "  and it is not called an arbiter" eval 'says "n3 is delayed" && lacks -i "arbiter"'
+members two-delayed "$late" "$late"
+members two-arbiters ', arbiterOnly: true' ', arbiterOnly: true'
+for roles in two-arbiters:0 two-delayed:1; do
+    plan calm '{"duration": "60s", "cluster": {"raft": {"preset": "mongodb", "settings": "'"${roles%:*}"'.js"}},
+        "clients": [{"propose": {"every": "1s"}}]}'
+    expect "a write needs a majority of the members that are no arbiters: ${roles%:*}" "${roles#*:}" \
+        "$program" run "$folder/calm.json"
+done
+expect "  so the standard faults fail too" 1 crash mongodb two-delayed.js
+tells "  and say why" "writes stop even without a fault"
+
 printf 'rs.initiate()\nrs.add("b")\n// rs.add("c")\nrs.addArb("d")\n' >"$folder/added.js"
 expect "an arbiter that a script adds counts too" 1 crash mongodb added.js
 tells "  but no member in a comment" "3 voters" "n3 is an arbiter (rs.addArb, line 4)"

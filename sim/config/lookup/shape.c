@@ -132,6 +132,7 @@ static const char *describe_role(const struct voter_roles *roles, uint64_t voter
 const char *describe_voter_roles(const struct voter_roles *roles, uint64_t voters)
 {
     return JOIN(", ", describe_role(roles, voters, VOTER_NEVER_LEADS, "never leads", "never lead"),
+                describe_role(roles, voters, VOTER_DELAYED, "is delayed", "are delayed"),
                 describe_role(roles, voters, VOTER_ARBITER, "is an arbiter", "are arbiters"));
 }
 

@@ -61,7 +61,7 @@ enum {
     OTHER_KEYS_MAX = 400
 };
 
-enum voter_role { VOTER_PLAIN, VOTER_NEVER_LEADS, VOTER_ARBITER };
+enum voter_role { VOTER_PLAIN, VOTER_NEVER_LEADS, VOTER_DELAYED, VOTER_ARBITER };
 enum { VOTER_ROLES_MAX = 99 };
 
 /* The roles of the listed voters, in the order of the list. {0}: all are plain. */

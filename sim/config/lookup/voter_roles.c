@@ -15,16 +15,15 @@
 enum { NO_VOTE = VOTER_ARBITER + 1 };
 
 /* The keys of a member of MongoDB or ClickHouse Keeper. Keeper makes a learner of a server that
- * cannot become leader. A hidden member must have priority 0. A delayed one acknowledges no write
- * in time, and so is no copy. */
+ * cannot become leader. A hidden member must have priority 0. */
 static const struct role_key {
     const char *name;
     bool if_on; /* the role applies unless the value is 0 or false; otherwise only then */
     uint8_t role;
 } role_keys[] = {
     {"priority", false, VOTER_NEVER_LEADS}, {"hidden", true, VOTER_NEVER_LEADS},
-    {"arbiterOnly", true, VOTER_ARBITER},   {"secondaryDelaySecs", true, VOTER_ARBITER},
-    {"slaveDelay", true, VOTER_ARBITER},    {"votes", false, NO_VOTE},
+    {"arbiterOnly", true, VOTER_ARBITER},   {"secondaryDelaySecs", true, VOTER_DELAYED},
+    {"slaveDelay", true, VOTER_DELAYED},    {"votes", false, NO_VOTE},
     {"can_become_leader", false, NO_VOTE},
 };
 

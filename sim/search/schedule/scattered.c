@@ -51,7 +51,8 @@ struct swarm swarm_of_settings(const char *file, const struct settings *settings
     const char *preset = cJSON_GetStringValue(json_member(json_member(cluster, "raft"), "preset"));
     if (name && backend_find(name))
         swarm.backend = library_find(name) ? library_name(name) : backend_find(name)->name;
-    else if (json_member(cluster, "never_lead") || json_member(cluster, "arbiters"))
+    else if (json_member(cluster, "never_lead") || json_member(cluster, "delayed") ||
+             json_member(cluster, "arbiters"))
         swarm.backend = raft_core.name; /* no other has these roles */
     if (preset && preset_find(preset))
         swarm.core = preset_is_of(raft_kraft.name, preset_find(preset)->name) ? raft_kraft.name

@@ -170,8 +170,8 @@ static void pin_zones(const struct naming *naming, cJSON *cluster)
 
 static void prune_cluster(const struct naming *naming, cJSON *cluster)
 {
-    static const char *const parts[] = {"zones",      "voters",   "learners",
-                                        "never_lead", "arbiters", "overrides"};
+    static const char *const parts[] = {"zones",    "voters",  "learners", "never_lead",
+                                        "arbiters", "delayed", "overrides"};
     cJSON *nodes = json_member(cluster, "nodes");
     pin_zones(naming, cluster);
     if (naming->listed)

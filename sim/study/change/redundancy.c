@@ -44,7 +44,7 @@ static struct survival survival_of_voters(const struct scenario *scenario)
     set_remove_all(&with_log, &scenario->restrictions.arbiters);
     set_remove_all(&may_lead, &scenario->restrictions.never_lead);
     uint32_t count = raft_set_count(voters);
-    size_t copies = quorum_copies(count, count - raft_set_count(&with_log));
+    size_t copies = quorum_copies_with(&scenario->restrictions, count);
     return least_of(survival_of(scenario, voters, count / 2 + 1),
                     least_of(survival_of(scenario, &with_log, (uint32_t)copies),
                              survival_of(scenario, &may_lead, 1)));

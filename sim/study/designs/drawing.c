@@ -26,6 +26,7 @@ enum machine_kind {
     MACHINE_CONTROLLER,
     MACHINE_NEVER_LEADS,
     MACHINE_ARBITER,
+    MACHINE_DELAYED,
     MACHINE_STANDBY,
     MACHINE_KINDS
 };
@@ -46,6 +47,8 @@ static const struct {
                              RING "<path class=\"voter\" d=\"M0-8a8 8 0 0 0 0 16z\"/>"},
     [MACHINE_ARBITER] = {"arbiter", "votes, but stores no data",
                          RING "<circle class=\"voter\" r=\"3\"/>"},
+    [MACHINE_DELAYED] = {"delayed member", "votes, but stores the data late",
+                         RING "<path class=\"voter\" d=\"M0 0V-8a8 8 0 0 1 8 8z\"/>"},
     [MACHINE_STANDBY] = {"stand-by", "has no vote", RING},
 };
 
@@ -80,6 +83,7 @@ static enum machine_kind kind_of_node(const struct scenario *scenario, uint32_t 
     if (has_topics && raft_set_has(&scenario->brokers, id))
         return votes ? MACHINE_COMBINED : MACHINE_BROKER;
     return !votes                          ? MACHINE_STANDBY
+           : node_is_delayed(scenario, id) ? MACHINE_DELAYED
            : node_is_arbiter(scenario, id) ? MACHINE_ARBITER
            : !node_may_lead(scenario, id)  ? MACHINE_NEVER_LEADS
            : has_topics                    ? MACHINE_CONTROLLER

@@ -25,6 +25,7 @@ static bool check_setting_allowed(const char *item, struct error *error)
                                         "cluster.learners",
                                         "cluster.never_lead",
                                         "cluster.arbiters",
+                                        "cluster.delayed",
                                         "cluster.brokers",
                                         "cluster.zones",
                                         "cluster.raft.preset",

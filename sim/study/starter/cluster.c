@@ -17,25 +17,41 @@ bool has_pre_vote_by_default(const struct cluster_spec *given)
     return preset_options(given->like ? given->like : given->preset).raft.pre_vote;
 }
 
-uint64_t count_dispensable_voters(const struct cluster_spec *given)
+/* Returns how many voters acknowledge writes, and how many of them a write needs. */
+static size_t count_writing_voters(const struct cluster_spec *given, size_t *needed)
 {
     size_t voters = (size_t)count_spec_voters(given);
     size_t arbiters = count_voters_with_role(&given->roles, voters, VOTER_ARBITER);
-    size_t may_lead =
-        voters - arbiters - count_voters_with_role(&given->roles, voters, VOTER_NEVER_LEADS);
-    return min_u64(voters - arbiters - quorum_copies(voters, arbiters), max_u64(may_lead, 1) - 1);
+    *needed = quorum_copies(voters, arbiters);
+    return voters - arbiters - count_voters_with_role(&given->roles, voters, VOTER_DELAYED);
+}
+
+uint64_t count_dispensable_voters(const struct cluster_spec *given)
+{
+    size_t needed, writing = count_writing_voters(given, &needed);
+    size_t may_lead = writing - count_voters_with_role(&given->roles, count_spec_voters(given),
+                                                       VOTER_NEVER_LEADS);
+    return min_u64(max_u64(writing, needed) - needed, max_u64(may_lead, 1) - 1);
 }
 
 const char *describe_majority_writes(const struct cluster_spec *given)
 {
     size_t voters = (size_t)count_spec_voters(given);
-    size_t arbiters = count_voters_with_role(&given->roles, voters, VOTER_ARBITER);
-    size_t with_log = voters - arbiters, fatal = with_log - quorum_copies(voters, arbiters) + 1;
-    return IF(arbiters && 2 * fatal < voters,
-              "Clients are assumed to write with w: \"majority\". An arbiter acknowledges no "
-              "write, so writes stop when %zu of the other %zu voters %s down, even if a primary "
+    size_t needed, writing = count_writing_voters(given, &needed);
+    const char *assumed = "Clients are assumed to write with w: \"majority\".";
+    if (writing < needed)
+        return str("%s That needs %zu members, but only %zu acknowledge%s without a delay, so "
+                   "writes stop even without a fault.",
+                   assumed, needed, writing, IF(writing == 1, "s"));
+    size_t fatal = writing - needed + 1;
+    bool delayed = count_voters_with_role(&given->roles, voters, VOTER_DELAYED) > 0;
+    return IF(writing < voters && 2 * fatal < voters,
+              "%s %s, so writes stop when %zu of the other %zu voters %s down, even if a primary "
               "is elected.",
-              fatal, with_log, fatal == 1 ? "is" : "are");
+              assumed,
+              delayed ? "A delayed member acknowledges no write in time"
+                      : "An arbiter acknowledges no write",
+              fatal, writing, fatal == 1 ? "is" : "are");
 }
 
 /* Returns the zones that `given` uses, and others if it uses fewer than three. Each has room for
@@ -190,9 +206,10 @@ const char *describe_spec_roles(const struct cluster_spec *given)
     for (uint64_t i = 0; i < min_u64(given->nodes, VOTER_ROLES_MAX); i++) {
         const cJSON *name = json_member(given->source->names, str("n%" PRIu64, i + 1));
         if (name && given->roles.of[i] != VOTER_PLAIN)
-            strs_add(&roles,
-                     str("%s %s", name->valuestring,
-                         given->roles.of[i] == VOTER_ARBITER ? "is an arbiter" : "never leads"));
+            strs_add(&roles, str("%s %s", name->valuestring,
+                                 given->roles.of[i] == VOTER_ARBITER   ? "is an arbiter"
+                                 : given->roles.of[i] == VOTER_DELAYED ? "is delayed"
+                                                                       : "never leads"));
     }
     return strs_join(roles, ", ");
 }

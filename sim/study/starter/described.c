@@ -196,7 +196,7 @@ static uint32_t name_node(struct describing *at, struct raft_set *taken, struct 
 static enum voter_role role_of(const struct scenario *scenario, uint32_t id)
 {
     if (node_is_arbiter(scenario, id))
-        return VOTER_ARBITER;
+        return node_is_delayed(scenario, id) ? VOTER_DELAYED : VOTER_ARBITER;
     return node_may_lead(scenario, id) ? VOTER_PLAIN : VOTER_NEVER_LEADS;
 }
 

@@ -212,6 +212,8 @@ static const char *skip_reason_for_replacement(const struct cluster_spec *given)
 {
     return count_voters_with_role(&given->roles, given->nodes, VOTER_ARBITER)
                ? "not simulated with an arbiter"
+           : count_voters_with_role(&given->roles, given->nodes, VOTER_DELAYED)
+               ? "not simulated with a delayed member"
                : skip_reason_if_single_node(given);
 }
 

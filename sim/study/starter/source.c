@@ -198,7 +198,7 @@ void spec_source_read(struct spec_source *source, const struct scenario *scenari
     bool had_starts = remove_starts(cluster);
     keep_distinct_clients(json_member(root, "clients"));
     remove_keys(cluster, STRS("nodes", "zones", "voters", "controllers", "learners", "never_lead",
-                              "arbiters", "brokers"));
+                              "arbiters", "delayed", "brokers"));
     source->offsets = options_of_offsets_topic(root, scenario);
     source->file = str("%s", scenario->file);
     source->name = str("%s", scenario->given_name);
