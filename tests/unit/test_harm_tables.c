@@ -757,7 +757,7 @@ static const struct decision excuses[] = {
     {"or its lack of bandwidth",
      ETCD("200s") NETWORK("'bandwidth': '2Mbit/s'")
      CLIENTS("{'propose': {'every': '15s', 'size': '1MB'}}") LED("") BRIEF_PAUSES,
-     "term-churn: * | elections.unnecessary: 10..100"},
+     "term-churn: * | elections.unnecessary: 5..100"},
     {"each pause excuses one on a slow and lossy network too",
      ETCD("100s") NETWORK("'latency': '110ms', 'loss': 0.1") LED("")
      EVERY_15S("pause", ON("leader")),

@@ -175,7 +175,8 @@ static const struct exemption {
      "hbInterval minElectionTimeout maxElectionTimeout minCampaignTimeout "
      "maxCampaignTimeout lostQuorumInterval",
      CONSTANT},
-    {"nats", "sync_interval", "the preset syncs every entry, so it does not rely on the default"},
+    {"nats kudu", "sync_interval log_force_fsync_all",
+     "the preset syncs every entry, so it does not rely on the default"},
     {"rabbitmq", "broadcast_time", CONSTANT},
     {"scylladb", "threshold ELECTION_TIMEOUT tick enable_prevoting", CONSTANT},
 };

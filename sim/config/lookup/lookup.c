@@ -585,8 +585,11 @@ static void tally_key(const struct resolver *resolver, const struct occurrence *
 }
 
 /* A value of "=" may be the padding of Base64. */
-static enum key_naming naming_of(const struct occurrence *key)
+static enum key_naming naming_of(const struct outline_walk *walk, const struct occurrence *key)
 {
+    for (size_t i = 0; i < walk->shape_key_count; i++)
+        if (strcmp(key->word, walk->shape_keys[i]->name) == 0)
+            return NAMED_ALWAYS;
     bool has_value = key->items || (key->value && !strchr("=", *key->value));
     return has_value && !key->may_be_value ? NAMED_IF_BOTH : NAMED_NEVER;
 }
@@ -607,7 +610,8 @@ static void record_unsimulated_settings(const struct resolver *resolver)
         uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
         if (value && !occurrence->in_value && !is_source_of_version(&lookup->images, occurrence) &&
             !is_identity_or_topic_size(&walk->scopes, occurrence))
-            shape_add_other_key(&lookup->shape, occurrence->word, naming_of(occurrence), value);
+            shape_add_other_key(&lookup->shape, occurrence->word, naming_of(walk, occurrence),
+                                value);
         bool is_typo = find_misspelled_setting(walk, occurrence->word) != NULL;
         if ((is_typo || is_one_of(INCLUDE_KEYS, occurrence->word)) &&
             !scopes_find_other_software(&walk->scopes, occurrence->scope, false) &&
