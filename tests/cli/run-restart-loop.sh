@@ -29,3 +29,18 @@ expect "the harm fails a strict run" 1 "$program" run "$folder/loop.json" --stri
 tells "  and is described" "n1 began 3 catch-ups in"
 "$program" explain "$folder/loop.json" >"$folder/out"
 tells "explain names the restarts" "n1 kept going down because of a restart"
+
+behind "a rare drop hides nothing" true --set 'timeline[2]={"at": "1s", "do": "drop", "kinds": ["append"], "probability": 0.01}'
+behind "nor does a rare flap" true --set 'timeline[2]={"at": "1s", "do": "flap", "node": "n1", "down": "10ms", "up": "10s"}'
+for fault in pause apply-stall; do
+    behind "lag during a lasting $fault is no harm" false --set 'timeline[2]={"at": "11s", "do": "'$fault'", "node": "n1", "for": "2s"}'
+done
+
+# Without snapshots, n1 needs over 30 s to receive the log.
+plan log '{"duration": "90s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+    "network": {"transport": "messages", "links": [{"to": "n1", "bandwidth": "1Mbit/s"}]},
+    "timeline": [{"at": "10ms", "do": "campaign", "node": "n2"}, {"at": "1s", "do": "crash", "node": "n1", "for": "5s"},
+                 {"at": "3s", "do": "propose", "node": "leader", "count": 80, "size": "50kB"}],
+    "chaos": [{"do": "restart", "node": "n1", "every": "6s", "from": "6s", "until": "25s"}]}'
+"$program" run "$folder/log.json" --set cluster.raft.max_entries=1 --set cluster.raft.max_inflight=1 >"$folder/out"
+tells "catch-ups from the log count too" "n1 began 3 catch-ups in"

@@ -2,8 +2,6 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/faults.h"
-
 void catch_ups_reset(struct catch_ups *all)
 {
     all->count = all->snapshot_transfer_count = 0;
@@ -32,8 +30,7 @@ static uint64_t entries_committed_since(const struct cluster_state *cluster, uin
     return max_u64(highest_commit(cluster), index) - index;
 }
 
-/* Returns the node's latest catch-up if that is open, or if a crash has left it unfinished. */
-static struct catch_up *unfinished_catch_up_of(const struct catch_ups *all, uint32_t node)
+static struct catch_up *ongoing_catch_up_of(const struct catch_ups *all, uint32_t node)
 {
     return all->open[node] ? &all->items[all->open[node] - 1] : NULL;
 }
@@ -56,8 +53,7 @@ static void end_catch_up(struct catch_ups *all, const struct cluster_state *clus
     end_snapshot_transfer(all, cluster, one);
     one->end = how;
     one->end_ns = cluster->now_ns;
-    if (how == CATCH_UP_DONE)
-        all->open[one->node] = 0;
+    all->open[one->node] = 0;
 }
 
 /* Starts timing how long the follower takes to apply everything that is committed now. */
@@ -98,80 +94,21 @@ static void on_snapshot_restored(struct catch_ups *all, const struct cluster_sta
         end_catch_up(all, cluster, one, CATCH_UP_DONE);
 }
 
-/* A crash interrupts a voter's catch-up only if that ran for the last election timeout, and no
- * fault held it in that time. Otherwise the node was as good as down. */
-static bool is_interrupted(const struct cluster_state *cluster, const struct catch_up *one)
-{
-    const struct fault_query held = {
-        .during = timespan_since(one->end_ns - cluster->shortest_timeout_ns),
-        .node = one->node,
-        .from = cluster_leader(cluster),
-        .to = one->node,
-        .both = true,
-        .effects = EFFECT(PAUSES) | EFFECT(STALLS_APPLY) | EFFECT(HANGS_WRITES) |
-                   EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS) |
-                   EFFECT(DROPS_MESSAGES) | EFFECT(HOLDS_MESSAGES) | EFFECT(BLOCKS_DIALS)};
-    return is_voter(cluster, one->node) &&
-           one->end_ns - one->begin_ns > cluster->shortest_timeout_ns && !fault_find(cluster, held);
-}
-
-static struct catch_up *begin_catch_up(struct catch_ups *all, const struct cluster_state *cluster,
-                                       uint32_t node)
-{
-    all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
-    struct catch_up *one = &all->items[all->count++];
-    const struct catch_up *before = unfinished_catch_up_of(all, node);
-    *one = (struct catch_up){.node = node,
-                             .begin_ns = cluster->now_ns,
-                             .restored_ns = NS_MAX,
-                             .interrupted = before ? before->interrupted : 0,
-                             .series_ns = before ? before->series_ns : 0};
-    all->open[node] = all->count;
-    begin_catch_up_round(cluster, one);
-    return one;
-}
-
-/* After a restart, the node either restores its stored snapshot again, which is a new catch-up, or
- * waits for another snapshot, or catches up from the log alone. */
-static void track_restarted_node(struct catch_ups *all, const struct cluster_state *cluster,
-                                 const struct record *record, const struct catch_up *before)
-{
-    const struct node_state *node = cluster->nodes[before->node];
-    const size_t latest = before->snapshot_transfer;
-    const uint64_t sent_commit = before->sent_commit;
-    if (record->kind == RECORD_APPLIED && record->index >= sent_commit)
-        all->open[node->id] = 0;
-    if (record->kind == RECORD_STARTED && node->host.snapshot.restore_ns &&
-        !node->host.restore_blocks && !all->snapshot_transfers[latest].restored &&
-        node->applied >= all->snapshot_transfers[latest].index) {
-        struct catch_up *one = begin_catch_up(all, cluster, node->id);
-        one->snapshot_transfer = latest;
-        one->sent = 1;
-        one->sent_commit = sent_commit;
-        all->snapshot_transfers[latest].end_ns = NS_MAX;
-    }
-}
-
 static void track_catch_up_progress(void *state, const struct cluster_state *cluster,
                                     const struct record *record)
 {
     struct catch_ups *all = state;
-    struct catch_up *one = unfinished_catch_up_of(
+    struct catch_up *one = ongoing_catch_up_of(
         all, record->kind == RECORD_SNAPSHOT_FAILED ? record->peer : record->node);
     if (!one)
         return;
-    if (one->end != CATCH_UP_OPEN)
-        track_restarted_node(all, cluster, record, one);
-    else if (record->kind == RECORD_APPLIED)
+    if (record->kind == RECORD_APPLIED)
         advance_catch_up_round(all, cluster, one, record->index, true);
     else if (record->kind == RECORD_SNAPSHOT_RESTORED)
         on_snapshot_restored(all, cluster, one, record->index);
-    else if (record->kind == RECORD_CRASHED) {
+    else if (record->kind == RECORD_CRASHED)
         end_catch_up(all, cluster, one, CATCH_UP_NODE_GONE);
-        if (is_interrupted(cluster, one) && one->interrupted++ == 0)
-            one->series_ns = one->begin_ns;
-    } else if (record->kind == RECORD_SNAPSHOT_FAILED &&
-               record->node == all->snapshot_transfers[one->snapshot_transfer].from)
+    else if (record->node == all->snapshot_transfers[one->snapshot_transfer].from)
         end_snapshot_transfer(all, cluster, one);
 }
 
@@ -179,10 +116,21 @@ static void start_tracking_catch_ups(struct catch_ups *all, const struct cluster
 {
     size_t size = cluster->node_count + 1u;
     all->open = zeroed_room(all->open, &all->open_room, size, sizeof *all->open);
-    cluster_subscribe(cluster,
-                      KINDS(RECORD_APPLIED, RECORD_SNAPSHOT_RESTORED, RECORD_SNAPSHOT_FAILED,
-                            RECORD_CRASHED, RECORD_STARTED),
-                      (struct subscription){.observe = track_catch_up_progress, .state = all});
+    cluster_subscribe(
+        cluster,
+        KINDS(RECORD_APPLIED, RECORD_SNAPSHOT_RESTORED, RECORD_SNAPSHOT_FAILED, RECORD_CRASHED),
+        (struct subscription){.observe = track_catch_up_progress, .state = all});
+}
+
+static struct catch_up *begin_catch_up(struct catch_ups *all, const struct cluster_state *cluster,
+                                       uint32_t node)
+{
+    all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
+    struct catch_up *one = &all->items[all->count++];
+    *one = (struct catch_up){.node = node, .begin_ns = cluster->now_ns, .restored_ns = NS_MAX};
+    all->open[node] = all->count;
+    begin_catch_up_round(cluster, one);
+    return one;
 }
 
 void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
@@ -194,8 +142,8 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
         return;
     if (all->count == 0)
         start_tracking_catch_ups(all, cluster);
-    struct catch_up *one = unfinished_catch_up_of(all, record->peer);
-    if (one && one->end == CATCH_UP_OPEN) {
+    struct catch_up *one = ongoing_catch_up_of(all, record->peer);
+    if (one) {
         struct snapshot_transfer *last = &all->snapshot_transfers[one->snapshot_transfer];
         uint64_t first = cluster->nodes[record->node]->view->first;
         end_snapshot_transfer(all, cluster, one);
@@ -239,8 +187,8 @@ void catch_ups_finish(void *state, const struct cluster_state *cluster)
 {
     struct catch_ups *all = state;
     for (uint32_t id = 1; all->count && id <= cluster->node_count; id++) {
-        struct catch_up *one = unfinished_catch_up_of(all, id);
-        if (!one || one->end != CATCH_UP_OPEN)
+        struct catch_up *one = ongoing_catch_up_of(all, id);
+        if (!one)
             continue;
         one->end_ns = cluster->now_ns;
         one->lag = entries_committed_since(cluster, cluster->nodes[id]->applied);
@@ -249,7 +197,7 @@ void catch_ups_finish(void *state, const struct cluster_state *cluster)
         else if (was_snapshot_unnecessary(all, cluster, one)) {
             end_catch_up(all, cluster, one, CATCH_UP_DONE);
             one->end_ns = all->snapshot_transfers[one->snapshot_transfer].end_ns =
-                max_u64(one->begin_ns, all->snapshot_transfers[one->snapshot_transfer].sent_ns);
+                all->snapshot_transfers[one->snapshot_transfer].sent_ns;
         }
     }
 }
@@ -266,15 +214,6 @@ const struct catch_up *find_worst_catch_up(const struct catch_ups *all)
             worst = one;
     }
     return worst;
-}
-
-const struct catch_up *find_restart_loop(const struct catch_ups *all)
-{
-    const struct catch_up *last = NULL;
-    for (size_t i = 0; i < all->count; i++)
-        if (all->items[i].interrupted > (last ? last->interrupted : 2))
-            last = &all->items[i];
-    return last;
 }
 
 const char *catch_up_text(const struct cluster_state *cluster, const struct catch_up *one)

@@ -38,8 +38,6 @@ struct catch_up {
     uint64_t sent_commit;     /* the commit index when the latest snapshot was sent */
     uint64_t round_ns, round_index;
     uint64_t lag; /* if still open: committed entries that the node lacks at the end */
-    /* How many of this voter's catch-ups in a row a crash has interrupted, and since when. */
-    uint64_t interrupted, series_ns;
 };
 
 /* All catch-ups of a run. Zero-initialize it before the first catch_ups_reset. */
@@ -47,7 +45,7 @@ struct catch_ups {
     struct catch_up *items;
     struct snapshot_transfer *snapshot_transfers;
     size_t count, room, snapshot_transfer_count, snapshot_transfer_room;
-    /* Per node: 1 + the index of its unfinished catch-up, or 0. Set up at the first snapshot. */
+    /* Per node: 1 + the index of its open catch-up, or 0. It is set up at the first snapshot. */
     size_t *open;
     size_t open_room;
 };
@@ -63,8 +61,6 @@ void catch_ups_close(void *state);
 const struct catch_ups *measures_catch_ups(const struct measures *measures);
 /* Returns the longest open catch-up, or the longest of all if none is open, or NULL. */
 const struct catch_up *find_worst_catch_up(const struct catch_ups *all);
-/* Returns the last of the longest series of at least three interrupted catch-ups, or NULL. */
-const struct catch_up *find_restart_loop(const struct catch_ups *all);
 /* Returns a clause such as "n3 has not caught up after 20 s and 4 snapshots". */
 const char *catch_up_text(const struct cluster_state *cluster, const struct catch_up *one);
 

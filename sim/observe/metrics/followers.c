@@ -1,6 +1,8 @@
 /* Measures whether followers catch up after faults. The lag is timed in rounds. A round's target is
  * the highest index that any node had applied when the round began. The round ends when every
  * member that is connected to the leader has applied that index. */
+#include <stdlib.h>
+
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/metrics/waits.h"
@@ -12,6 +14,15 @@ static const struct metric metrics[] = {
              "longest time that a member lagged after the last fault. A member lags if it is "
              "connected to the leader but lacks an entry that another node has applied",
              UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+};
+
+/* A node's catch-up since its last start. */
+struct restart {
+    uint64_t target; /* the index that finishes it */
+    uint64_t started_ns;
+    uint64_t follows_ns; /* when it first followed a leader; 0 if it has not */
+    uint32_t leader;     /* the one that it follows now */
+    struct restart_loop loop;
 };
 
 struct followers {
@@ -33,16 +44,27 @@ struct followers {
     /* The log index of the last membership change that has been seen here. A newer change restarts
      * the measurement. */
     uint64_t members_from;
-    uint64_t longest_ns; /* the longest completed round since the last fault */
-    uint64_t fault_ns;   /* when a fault last began or ended */
-    bool led;            /* there has been a leader since the last fault */
+    uint64_t longest_ns;      /* the longest completed round since the last fault */
+    uint64_t fault_ns;        /* when a fault last began or ended */
+    bool led;                 /* there has been a leader since the last fault */
+    struct restart *restarts; /* [node] */
+    size_t restart_room;
+    struct restart_loop longest_loop;
 };
 
 static void reset_follower_lag(void *state, const struct cluster_state *cluster)
 {
     struct followers *followers = state;
-    (void)cluster;
-    *followers = (struct followers){.tally = followers->tally};
+    size_t room = followers->restart_room;
+    struct restart *restarts =
+        zeroed_room(followers->restarts, &room, cluster->node_count + 1U, sizeof *restarts);
+    *followers =
+        (struct followers){.tally = followers->tally, .restarts = restarts, .restart_room = room};
+}
+
+static void close_followers(void *state)
+{
+    free(((struct followers *)state)->restarts);
 }
 
 /* Starts timing how long the connected members take to apply the highest index applied so far. */
@@ -134,13 +156,56 @@ static void track_discarding_nodes(struct followers *followers, const struct rec
     raft_set_add(&followers->skipped, record->node);
 }
 
+/* Returns true if a voter that goes down now was free to catch up: it has followed a leader for
+ * over an election timeout, and no fault holds it. */
+static bool could_catch_up(const struct cluster_state *cluster, uint32_t id,
+                           const struct restart *restart)
+{
+    const struct node_state *node = cluster->nodes[id];
+    return is_voter(cluster, id) && !node_is_arbiter(cluster->scenario, id) && restart->leader &&
+           cluster->now_ns - restart->follows_ns > cluster->shortest_timeout_ns &&
+           node_runs(cluster, restart->leader) && link_up(cluster, restart->leader, id) &&
+           link_up(cluster, id, restart->leader) && !node->held && !node->apply_stalls &&
+           !node->disk.stalls;
+}
+
+static void track_restarts(struct followers *followers, const struct cluster_state *cluster,
+                           const struct record *record)
+{
+    struct restart *restart = &followers->restarts[record->node];
+    struct restart_loop *loop = &restart->loop;
+    if (record->kind == RECORD_STARTED) {
+        *restart = (struct restart){followers->highest, cluster->now_ns, .loop = *loop};
+    } else if (record->kind == RECORD_FOLLOWS) {
+        restart->leader = record->peer;
+        if (record->peer && !restart->follows_ns)
+            restart->follows_ns = cluster->now_ns;
+    } else if (cluster->nodes[record->node]->applied >= restart->target) {
+        loop->count = 0;
+    } else if (could_catch_up(cluster, record->node, restart)) {
+        *loop = (struct restart_loop){record->node, loop->count + 1,
+                                      loop->count ? loop->from_ns : restart->started_ns,
+                                      cluster->now_ns};
+        if (loop->count > followers->longest_loop.count)
+            followers->longest_loop = *loop;
+    }
+}
+
+struct restart_loop followers_restart_loop(const struct measures *measures)
+{
+    return ((const struct followers *)measures_state(measures, &family_followers))->longest_loop;
+}
+
 static void track_follower_lag(void *state, const struct cluster_state *cluster,
                                const struct record *record)
 {
     struct followers *followers = state;
     if (record->kind == RECORD_APPLY_DISCARDED || record->kind == RECORD_CRASHED)
         track_discarding_nodes(followers, record);
-    if (record->kind == RECORD_APPLY_DISCARDED)
+    if (record->kind == RECORD_STARTED || record->kind == RECORD_FOLLOWS ||
+        record->kind == RECORD_CRASHED)
+        track_restarts(followers, cluster, record);
+    if (record->kind == RECORD_APPLY_DISCARDED || record->kind == RECORD_FOLLOWS)
         return;
     if (record->kind == RECORD_APPLIED)
         on_applied(followers, cluster, record);
@@ -200,11 +265,13 @@ const struct family family_followers = {
     .metrics = metrics,
     .count = ROWS,
     .kinds = KINDS(RECORD_APPLIED, RECORD_APPLY_DISCARDED, RECORD_EFFECTIVE, RECORD_STARTED,
-                   RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_END),
+                   RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_END,
+                   RECORD_FOLLOWS),
     .needs = KNOWS_LOGS,
     .state_size = sizeof(struct followers),
     .tally_width = ROWS,
     .open = reset_follower_lag,
+    .close = close_followers,
     .observe = track_follower_lag,
     .mark = save_lag_at_window_edge,
     .value = follower_lag_metric_value,

@@ -17,6 +17,16 @@ struct lag {
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);
 
+/* A voter that starts begins a catch-up, which is finished once it has applied all that any node
+ * had applied by then. This is a series of catch-ups that were each interrupted by a crash. */
+struct restart_loop {
+    uint32_t node, count;
+    uint64_t from_ns, to_ns;
+};
+
+/* Returns the run's longest such series. */
+struct restart_loop followers_restart_loop(const struct measures *measures);
+
 /* A summary of the state machine stalls on nodes that were leader or had a pending request. */
 struct apply_stalls {
     uint32_t long_count; /* the number of stalls longer than LONG_WAIT_NS */

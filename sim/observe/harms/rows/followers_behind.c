@@ -69,12 +69,12 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
 static struct harm_sign detect_followers_behind(const struct harm_view *view)
 {
     struct harm_sign result = find_lagging_followers(view);
-    const struct catch_up *loop = find_restart_loop(measures_catch_ups(view->measures));
-    if (loop && !harm_is_present(&result))
+    const struct restart_loop loop = followers_restart_loop(view->measures);
+    if (loop.count >= 3 && !harm_is_present(&result))
         result = (struct harm_sign){.count = 1,
-                                    .length_ns = loop->end_ns - loop->series_ns,
-                                    .ended_ns = loop->end_ns,
-                                    .subject = loop->node};
+                                    .length_ns = loop.to_ns - loop.from_ns,
+                                    .ended_ns = loop.to_ns,
+                                    .subject = loop.node};
     result.cost_ns = result.count && !result.permanent ? max_u64(result.length_ns, 1) : 0;
     return result;
 }
@@ -83,10 +83,10 @@ static const char *describe_followers_behind(const struct harm_view *view,
                                              const struct harm_sign *result)
 {
     const struct catch_up *catch_up = find_open_catch_up(view);
-    const struct catch_up *loop = find_restart_loop(measures_catch_ups(view->measures));
+    const struct restart_loop loop = followers_restart_loop(view->measures);
     if (result->ended_ns)
         return str("%s began %s in %s, and went down before it finished any",
-                   node_name(view->cluster, loop->node), str_counted(loop->interrupted, "catch-up"),
+                   node_name(view->cluster, loop.node), str_counted(loop.count, "catch-up"),
                    str_span(result->length_ns));
     if (catch_up)
         return catch_up_text(view->cluster, catch_up);
