@@ -32,6 +32,8 @@ holds "  whose longest outage then covers both" query '.metrics["partition.longe
     run "$folder/kafka.json" --set "$(two_faults partition-leader:t/0 pause 11000.5ms)"
 holds "a partition that acknowledged in between has two failovers" \
     count_is partition 2 "$folder/kafka.json" --set "$(two_faults partition-leader:t/0 pause 11900ms)"
+holds "  also if its reply is still on the way" count_is partition 2 "$folder/kafka.json" --set network.rtt=200ms \
+    --set "$(two_faults partition-leader:t/0 pause 11090ms)" --set 'clients[0].produce.acks=1'
 holds "so has a leader for which nobody waits" \
     count_is leader 2 "$folder/raft.json" --set "$(two_faults leader pause 11500ms)" --set 'clients[0].propose.until=9s'
 holds "and one that outlasts an election timeout after its client has given up" \

@@ -53,12 +53,30 @@ static void reopen(struct partition_episodes *episodes, uint32_t partition)
     episodes->states[partition].open = true;
 }
 
-/* Returns true if producers have waited since the leader resumed, a moment ago. */
+/* Returns the offset up to which the leader has answered produce requests, or 0 if that is unknown.
+ */
+static uint64_t answered_offset(const struct partition_episodes *episodes, uint32_t partition)
+{
+    const struct cluster_state *cluster = episodes->service ? episodes->service->cluster : NULL;
+    uint32_t leader = episodes->states[partition].leader;
+    const struct replica *replica = cluster && leader && cluster_knows(cluster, KNOWS_REPLICAS)
+                                        ? broker_replica(cluster, leader, partition)
+                                        : NULL;
+    if (!replica)
+        return 0;
+    bool acks_all = episodes->health.acks_all[cluster->scenario->layout.topic_of[partition]];
+    return acks_all ? replica->high_watermark : replica->end;
+}
+
+/* Returns true if the leader resumed a moment ago, and has answered none of the waiting producers.
+ */
 static bool is_unrecovered(const struct partition_episodes *episodes, uint32_t partition,
                            uint64_t resumed_ns, uint64_t now_ns)
 {
     const struct flow_id records = {partition, FLOW_PARTITION};
-    return episodes->service && has_waited_through(episodes->service, records, resumed_ns, now_ns);
+    return episodes->service &&
+           has_waited_through(episodes->service, records, resumed_ns, now_ns) &&
+           answered_offset(episodes, partition) == episodes->states[partition].resumed_offset;
 }
 
 /* A fault takes the leader away. If it had not recovered, its last episode goes on. */
@@ -139,6 +157,7 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
     go_on(episodes, partition);
     state->open = state->stuck = false;
     state->awaits_record = state->awaits_ack = true;
+    state->resumed_offset = answered_offset(episodes, partition);
     episode->end_ns = now_ns;
     episode->leader = state->leader;
     episode->outcome = (uint8_t)outcome;
