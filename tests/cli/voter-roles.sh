@@ -101,6 +101,11 @@ expect "a member that returns with an old log does not depose a healthy primary"
     --set 'timeline=[{"at": "5s", "do": "remove-node", "node": "n1"}]' >"$folder/out"
 holds "explain does not blame unresponsive members if all respond" lacks "unresponsive members"
 
+plan even '{"cluster": {"nodes": 3, "raft": {"preset": "consul"}}}'
+jq '.cluster.never_lead = ["n3"]' "$folder/even.json" >"$folder/witness.json"
+"$program" compare "$folder"/{even,witness}.json --standard-faults --only crash --runs 1 --jobs 1 >"$folder/out"
+tells "a design that cannot be built is not rated" "? The design has topics or roles that its system lacks"
+
 # ---- copies ----
 
 plan five '{"duration": "20s", "cluster": {"nodes": 5, "arbiters": ["n4", "n5"], "raft": {"preset": "etcd"}},

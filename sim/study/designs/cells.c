@@ -119,7 +119,9 @@ static struct design_cell cell_of_trial(const struct design_comparison *all,
     free(waits_ns);
     cell.words = words_of_cell(&cell, trial->cluster, zones_down);
     cell.command = explain_pipeline(&all->standards[trial->design], trial->row, cell.worst_seed);
-    if (cell.state == CELL_UNKNOWN)
+    if (worst->is_wrong_model)
+        cell.note = "The design has topics or roles that its system lacks.";
+    else if (cell.state == CELL_UNKNOWN)
         cell.note = cell.runs < trial->runs ? "Not all runs were made." : "A run was undecided.";
     else if (cell.lacks_controller)
         cell.note = "Writes go on, but no broker can be replaced.";

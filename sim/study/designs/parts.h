@@ -16,7 +16,7 @@ static inline const struct design_row *rows_end(const struct design_comparison *
 struct fault_sample {
     enum cell_state state;
     uint32_t zones_down; /* for CELL_SITES_DOWN, a bit for each of the design's zones */
-    bool lacks_controller, only_consumers, is_unsafe;
+    bool lacks_controller, only_consumers, is_unsafe, is_wrong_model;
     bool has_stuck_client; /* it waited for the repair, although all partitions worked */
     bool done;
     double wait_ms;

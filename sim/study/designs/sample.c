@@ -125,7 +125,10 @@ void sample_fault(const struct run *run, const struct design_trial *trial,
         sample->state = CELL_LOSES_DATA;
         return;
     }
-    sample->state = CELL_SERVES;
+    sample->is_wrong_model = harms_have(harms, HARM_wrong_model);
+    sample->state = sample->is_wrong_model ? CELL_UNKNOWN : CELL_SERVES;
+    if (sample->is_wrong_model)
+        return;
     if (cluster->brokers)
         sample_partitions(run, trial->row->fault.kind != FAULT_STANDARD, sample);
     else

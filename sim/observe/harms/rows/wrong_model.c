@@ -25,7 +25,9 @@ static const char *describe_wrong_model(const struct harm_view *view,
     if (count_wrong_topics(scenario))
         return str("the run did not test the %ss of %s", preset_group_unit(preset), preset);
     return str("this cluster cannot be built, because %s has no %s", preset,
-               scenario_has_arbiters(scenario) ? "arbiters" : "voters that never lead");
+               raft_set_count(&scenario->restrictions.delayed) ? "delayed voters"
+               : scenario_has_arbiters(scenario)               ? "arbiters"
+                                                               : "voters that never lead");
 }
 
 const struct harm harm_wrong_model = {
@@ -34,7 +36,7 @@ const struct harm harm_wrong_model = {
     .predicate = "used topics or roles that this system lacks",
     .help =
         "the scenario has \"topics\", but the preset's system has one Raft group per partition; "
-        "or it has \"never_lead\" or \"arbiters\", but the system lacks that role",
+        "or it has \"never_lead\", \"arbiters\" or \"delayed\", but the system lacks that role",
     .metric = "topics.wrong_model",
     .kind = HARM_EVENT,
     .find = detect_wrong_model,
