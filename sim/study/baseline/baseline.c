@@ -94,4 +94,7 @@ void baseline_ask_to_keep(const struct baseline *baseline, struct runs *runs)
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (harms_have(harms, id) && harm_at(id)->metric)
             runs_ask(runs, harm_at(id)->metric);
+    const struct expectations *objectives = &runs->sides[0].plan->objectives;
+    for (uint32_t i = 0; i < objectives->count && runs->metric_count < KEPT_MAX; i++)
+        runs_ask(runs, objectives->items[i].metric);
 }
