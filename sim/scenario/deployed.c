@@ -10,6 +10,7 @@
 #include "sim/base/str.h"
 #include "sim/config/lookup/gather.h"
 #include "sim/config/lookup/used_files.h"
+#include "sim/config/lookup/words.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/deployed_shape.h"
 #include "sim/scenario/deployed_version.h"
@@ -242,7 +243,7 @@ static bool store_found_value(struct deployment *deployment, const struct found_
         return true;
     if (!parse_value(definition->broker, definition->position, finding->value, &value))
         return refuse(error, "%s: invalid value for %s: %s", outline_place(outline, finding->line),
-                      definition->name, text_shown(finding->value).text);
+                      definition->name, value_shown(finding->value));
     if (hit->finding)
         return hit->number == value.number ||
                refuse(error, "%s: %s is %.40s here, but %.40s on %s",

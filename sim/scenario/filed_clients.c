@@ -7,6 +7,7 @@
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/client_files.h"
 #include "sim/config/lookup/typos.h"
+#include "sim/config/lookup/words.h"
 #include "sim/scenario/kafka_names.h"
 
 static const struct client_kind_row {
@@ -85,7 +86,7 @@ static bool store_key(struct filed_client *client, const struct client_file *fil
     if (!json || strlen(key->value) > DIGITS_MAX || (is_amount && !number) ||
         (row->form != WRITTEN_AS_ACKS && row->form != WRITTEN_IN_BYTES && number > INT32_MAX))
         return refuse(error, "%.200s:%u: invalid value for %s: %s", file->path, key->line,
-                      key->name, text_shown(key->value).text);
+                      key->name, value_shown(key->value));
     must(client->key_count < FILED_KEYS_MAX);
     struct filed_key *stored = &client->keys[client->key_count++];
     stored->key = row->key;

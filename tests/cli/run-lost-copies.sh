@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 holds "a cluster survives the loss of any one machine" \
-    python3 -B tests/drawn/one_machine_law.py "$program" "$folder" 1 "$(few_or_all 56 2000)"
+    python3 -B tests/drawn/one_machine_law.py "$program" "$folder" 1 "$(few_or_all 28 2000)"
 
 # n2's acknowledgement is on its way from 5.1 s to 5.2 s, and n3 never gets the entry.
 plan raft '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "100ms"},

@@ -98,7 +98,7 @@ begin kraft k.yaml '--- {kind: KafkaNodePool, metadata: {name: p}, spec: {replic
 reads "a budget may select Strimzi's pods" kraft old "2 brokers can go down together"
 
 begin vault values.yaml 'server:' ' ha: {enabled: true, replicas: 3, raft: {enabled: true, config: '\''storage "raft" {}'\''}}'
-edit "a label named dev is harmless" 0 dev append values.yaml ' nodeSelector: {dev: "true"}'
+edit "a label named dev is harmless" 0 "1 unknown key" append values.yaml ' nodeSelector: {dev: "true"}'
 sed 's/storage/storage "file" {} # &/' old/values.yaml >file.yaml
 refused "a comment does not select Raft" "does not use Raft" new --preset vault --settings file.yaml
 

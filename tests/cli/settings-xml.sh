@@ -32,7 +32,7 @@ refused "a wrong end tag is refused" "keeper.xml:4:40: invalid XML: this end tag
 write_keeper "<$lower 1300</$lower>"
 refused "so is a tag without its '>'" "keeper.xml:4:34: invalid XML" "${keeper[@]}"
 printf '<clickhouse>\n<keeper_server>\n</keeper_server>\n' >"$folder/keeper.xml"
-refused "an element without an end is named" "keeper.xml:1:1: invalid XML: <clickhouse> is not closed" "${keeper[@]}"
+refused "an element without an end is located" "keeper.xml:1:1: invalid XML: this element is not closed" "${keeper[@]}"
 write_keeper "$(printf '<a>%.0s' {1..200})"
 refused "deep nesting is refused" "nested too deeply" "${keeper[@]}"
 

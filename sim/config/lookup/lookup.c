@@ -733,7 +733,8 @@ static bool resolve_settings_and_size(struct resolver *resolver)
         return refuse(resolver->error,
                       "%s: with --%s, %s ignores all other flags and variables; use %s instead",
                       outline_place(&lookup->outline, flag->line), lookup->program->config_flag,
-                      lookup->preset, text_shown(flag->value).text);
+                      lookup->preset,
+                      text_shown(without_login(flag->value ? flag->value : "")).text);
     return check_spelling(walk, resolver->error) && check_size_keys_spelling(resolver) &&
            check_role_keys_spelling(walk, resolver->error) &&
            check_member_addresses(walk, resolver->error) && check_fixed_numbers(resolver) &&

@@ -22,12 +22,11 @@ static bool add_address(struct member_list *list, const char *address, const cha
     if (strpbrk(address, "$%<(`{") || list->outline->conditional[line])
         return true;
     const uint64_t *earlier = map_find(&list->lines, name_hash(address), 0);
-    const char *login_end = strrchr(address, '@'); /* of "user:password@host" */
     if (earlier)
         return refuse(list->error,
                       "%s: %.60s has the address %.100s twice; give each member its own",
                       outline_place_of_word(list->outline, line, written, *earlier == line),
-                      str_escaped(list->key), str_escaped(login_end ? login_end + 1 : address));
+                      str_escaped(list->key), str_escaped(without_login(address)));
     map_put(&list->lines, name_hash(address), 0, line);
     return true;
 }
@@ -42,7 +41,8 @@ static bool add_listed_addresses(struct member_list *list, const char *text, uin
     for (size_t size; ok && *(text += strspn(text, between)); text += size) {
         size = strcspn(text, between);
         const char *item = str("%.*s", (int)size, text), *sign = strpbrk(item, "=@");
-        if (!sign || !strchr(sign, ':') ||
+        /* Without a port or a scheme after its last colon, the item may end within a password. */
+        if (!sign || !strchr(sign, ':') || !strspn(strrchr(sign, ':') + 1, "/0123456789") ||
             (*sign == '@' && (*map_put(&items, name_hash(item), 0, 0))++))
             continue;
         ok = add_address(list, sign + 1, sign + 1, line);

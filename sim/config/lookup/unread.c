@@ -146,7 +146,8 @@ static void record_unseen_variables(const struct outline_walk *walk, const struc
         const char *name =
             *word_of(item) ? word_of(item) : entry_text(reference ? reference : item, "name path");
         if (name && !has_variables_named(walk, name))
-            shape_add_unread(shape, CAUSE_UNREAD, str("%.10s %.60s", list->key, name), 0);
+            shape_add_unread(shape, CAUSE_UNREAD,
+                             str("%.10s %.60s", list->key, without_login(name)), 0);
     }
 }
 

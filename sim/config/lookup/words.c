@@ -3,7 +3,9 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "sim/base/json.h"
 #include "sim/base/paths.h"
+#include "sim/base/str.h"
 
 bool is_flag(const char *word)
 {
@@ -67,4 +69,17 @@ const struct entry *program_word(struct program_table programs, const struct pro
             classify_program_path(programs, system, word_of(later)) == NAME_OF_SYSTEM)
             program = later;
     return program;
+}
+
+const char *without_login(const char *address)
+{
+    const char *host = strrchr(address, '@');
+    host = host ? host + 1 : address;
+    return str("%.*s", (int)strcspn(host, "?"), host);
+}
+
+const char *value_shown(const char *value)
+{
+    int size = (int)strcspn(value, "=:");
+    return str("%s", text_shown(str("%.*s%s", size, value, IF(value[size], "..."))).text);
 }

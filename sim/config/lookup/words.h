@@ -10,6 +10,10 @@ bool is_flag(const char *word);
 bool is_assignment(const char *word);
 /* Returns the item's text, or "" if the item is NULL or is not text. */
 const char *word_of(const struct entry *item);
+/* Returns a URL or address without its "user:password@" and its query, for messages. */
+const char *without_login(const char *address);
+/* Quotes an invalid value for a message, up to where another setting or a login may begin. */
+const char *value_shown(const char *value);
 /* Returns true if the section, which may be NULL, has "enabled: true". */
 bool is_enabled(const struct entry *section);
 /* Returns the value of a flag in the command: the part after '=', or else the next word, or else

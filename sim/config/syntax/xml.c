@@ -157,11 +157,9 @@ static bool refuse_xml(const struct reader *reader)
     struct error why;
     if (reader->is_too_deep)
         return refuse_syntax(parse, last->at, "the file is nested too deeply");
-    if (reader->depth && at == parse->source.size) {
-        refuse(&why, "invalid XML: <%.100s> is not closed", last->entry->key);
-        return refuse_syntax(parse, last->at, why.text);
-    }
     /* The start tag may be part of a password, so its name is not printed. */
+    if (reader->depth && at == parse->source.size)
+        return refuse_syntax(parse, last->at, "invalid XML: this element is not closed");
     if (reader->depth && code == XML_ERROR_TAG_MISMATCH)
         refuse(&why, "invalid XML: this end tag does not match its start tag (%s)",
                outline_line(parse->outline, last->entry->line));
