@@ -98,14 +98,6 @@ static inline bool client_stays_local(const struct client_plan *plan, enum ask a
     return ask == ASK_ANY && plan->placed && !plan->is_usual;
 }
 
-static inline bool client_may_ask(const struct client_plan *plan, enum call_kind kind, uint32_t id)
-{
-    if (plan->endpoints_given)
-        return raft_set_has(&plan->endpoints, id);
-    return !client_stays_local(plan, kind == CALL_READ ? plan->read.ask : plan->ask) ||
-           raft_set_has(&plan->near, id);
-}
-
 /* Returns the value that the call's key had when the call was answered. A key's value is the id of
  * the last command applied to that key, or 0 if there was none. */
 uint64_t call_value(const struct cluster_state *cluster, const struct call *call);
