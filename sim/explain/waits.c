@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "sim/base/sorted.h"
 #include "sim/cluster/world/transport.h"
 
 static uint64_t link_key(uint32_t from, uint32_t to)
@@ -220,15 +221,8 @@ delay_overlapping_period_longest(const struct wait_list *list,
                                  const struct message_filter *messages,
                                  const struct message_wait *best)
 {
-    size_t low = 0, high = list->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (list->items[middle].stall.at_ns <= messages->from_ns)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    for (size_t i = low; i < list->count; i++) {
+    size_t first = COUNT_UP_TO(list->items, list->count, stall.at_ns, messages->from_ns);
+    for (size_t i = first; i < list->count; i++) {
         const struct message_wait *wait = &list->items[i];
         if (wait->stall.at_ns > messages->to_ns + list->longest_ns)
             break;

@@ -1,5 +1,7 @@
 #include "sim/logs/search.h"
 
+#include "sim/base/sorted.h"
+
 /* The index holds three sorted lists of all parsed lines, one per lookup key. Each list is sorted
  * by kind of line, then by its key, then by position. */
 enum index_key { BY_KIND, BY_NODE, BY_PEER, INDEX_KEYS };
@@ -129,13 +131,5 @@ const struct fact *first_line_of(const struct logs *logs, uint64_t node, uint64_
 
 size_t search_position_after(const struct logs *logs, uint64_t until_ns)
 {
-    size_t low = 0;
-    for (size_t high = logs->count; low < high;) {
-        size_t middle = low + (high - low) / 2;
-        if (logs->index.earliest_ns[middle] <= until_ns)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return count_up_to(logs->index.earliest_ns, logs->count, sizeof(uint64_t), until_ns);
 }

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "sim/base/sorted.h"
+
 /* A moment at which an outage began or ended. */
 struct boundary {
     uint64_t at_ns;      /* first, because compare_numbers sorts by it */
@@ -29,15 +31,8 @@ static uint64_t covered_after_ns(const struct boundary *boundary, uint64_t at_ns
 
 static uint64_t covered_until_ns(const struct coverage *group, uint64_t at_ns)
 {
-    size_t low = 0, high = group->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (group->items[middle].at_ns <= at_ns)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low ? covered_after_ns(&group->items[low - 1], at_ns) : 0;
+    size_t passed = COUNT_UP_TO(group->items, group->count, at_ns, at_ns);
+    return passed ? covered_after_ns(&group->items[passed - 1], at_ns) : 0;
 }
 
 static uint64_t overlap_ns(struct coverage *group, struct interval during)

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "sim/base/sorted.h"
+
 /* Isolation is found by asking about every link: not for more nodes than a picture could show. */
 enum { ISOLATION_NODES_MAX = 100 };
 
@@ -302,13 +304,5 @@ const struct isr_history *strip_isr(const struct strip *strip)
 
 size_t lane_at(const struct lane *lane, uint64_t at_ns)
 {
-    size_t low = 0, high = lane->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (lane->items[middle].at_ns <= at_ns)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low - 1;
+    return COUNT_UP_TO(lane->items, lane->count, at_ns, at_ns) - 1;
 }

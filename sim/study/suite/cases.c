@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/sorted.h"
 #include "sim/study/baseline/baseline.h"
 
 /* Returns the name of a test case's outcome, such as "passed" or "safety broken". */
@@ -41,15 +42,7 @@ struct suite_case *suite_case_of(const struct suite *suite, uint64_t job)
 {
     /* Find the last test case whose first_job is at most `job`. This skips invalid scenarios, which
      * have no jobs and share their first_job with the next test case. */
-    uint32_t low = 0, high = suite->count;
-    while (high - low > 1) {
-        uint32_t middle = low + (high - low) / 2;
-        if (suite->cases[middle].first_job <= job)
-            low = middle;
-        else
-            high = middle;
-    }
-    return &suite->cases[low];
+    return &suite->cases[COUNT_UP_TO(suite->cases, suite->count, first_job, job) - 1];
 }
 
 const char *suite_plain_name(const struct suite_case *one)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/sorted.h"
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/connections.h"
@@ -49,19 +50,12 @@ static uint32_t campaign_number_for_role(const struct page_source *source, uint3
                                          const struct look_change *look)
 {
     const struct campaign *campaigns = source->explain->page.campaigns;
-    uint32_t low = 0, high = source->explain->page.campaign_count;
     if (look->look != LOOK_CANDIDATE && look->look != LOOK_PRECANDIDATE)
         return 0;
-    while (low < high) { /* find the first campaign that began later */
-        uint32_t middle = low + (high - low) / 2;
-        if (campaigns[middle].at_ns <= look->at_ns)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    while (low-- > 0)
-        if (campaigns[low].node == node)
-            return campaigns[low].prevote == (look->look == LOOK_PRECANDIDATE) ? low + 1 : 0;
+    size_t begun = COUNT_UP_TO(campaigns, source->explain->page.campaign_count, at_ns, look->at_ns);
+    for (uint32_t i = (uint32_t)begun; i-- > 0;)
+        if (campaigns[i].node == node)
+            return campaigns[i].prevote == (look->look == LOOK_PRECANDIDATE) ? i + 1 : 0;
     return 0;
 }
 
