@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "sim/base/file.h"
 #include "sim/base/paths.h"
 
 enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536, QUOTE_SIZE = 64 };
@@ -20,24 +21,6 @@ struct lease {
     atomic_bool unanswered; /* a request has no valid answer yet, so no more may be sent */
     atomic_bool ended;      /* the program has closed its output, or given its last answer */
 };
-
-/* Writes the whole request line to the program. Returns false if the program has closed its
- * input. */
-static bool write_request(const struct program_link *link, const struct text *request)
-{
-    const char *at = text_of(request);
-    size_t left = request->count;
-    while (left > 0) {
-        ssize_t size = write(link->child.to, at, left);
-        if (size < 0 && errno == EINTR)
-            continue;
-        if (size < 0)
-            return false;
-        at += size;
-        left -= (size_t)size;
-    }
-    return true;
-}
 
 /* Returns true if the line looks like accidental output: plain text, a printed Python or JavaScript
  * object, or an echo of raftsim's request. */
@@ -110,7 +93,7 @@ bool link_send_and_receive(const struct program_link *link, struct text *request
     text_bytes(request, "\n", 1);
     /* Read even if the write fails. An exiting program races with our write, and the reported error
      * must be the same either way. */
-    bool sent = write_request(link, request);
+    bool sent = write_all(link->child.to, request->data, request->count);
     if (!read_answer_line(link, answer, error))
         return false;
     if (!sent)

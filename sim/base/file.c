@@ -138,6 +138,17 @@ bool file_write(const char *path, const char *text, struct error *error)
     return file_out_keep(&file, error);
 }
 
+bool write_all(int to, const void *data, size_t size)
+{
+    for (size_t done = 0; done < size;) {
+        ssize_t count = write(to, (const char *)data + done, size - done);
+        if (count < 0 && errno != EINTR)
+            return false;
+        done += count > 0 ? (size_t)count : 0;
+    }
+    return true;
+}
+
 void file_out_drop(struct file_out *file)
 {
     if (!file->stream)

@@ -23,6 +23,8 @@ bool file_out_keep(struct file_out *file, struct error *error);
 void file_out_drop(struct file_out *file);
 /* Opens, writes and keeps a file in one step. */
 bool file_write(const char *path, const char *text, struct error *error);
+/* Writes all bytes to a descriptor, continuing after signals and short writes. False: see errno. */
+bool write_all(int to, const void *data, size_t size);
 
 /* A whole file as text, terminated; NULL: it cannot be read. The caller frees it. */
 char *file_text(const char *path);

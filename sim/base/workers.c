@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
@@ -59,12 +60,8 @@ struct crew {
 /* Without its parent a worker has nobody to work for. */
 static void send_all(int to, struct bytes *out)
 {
-    for (size_t done = 0; done < out->size;) {
-        ssize_t sent = write(to, out->data + done, out->size - done);
-        if (sent < 0 && errno != EINTR)
-            _exit(1);
-        done += sent > 0 ? (size_t)sent : 0;
-    }
+    if (!write_all(to, out->data, out->size))
+        _exit(1);
     out->size = 0;
 }
 

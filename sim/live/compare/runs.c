@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
@@ -141,13 +142,7 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
     if (!gate.announced)
         bytes_add(&packed, "", 1);
     serialise_run_result(study, &trial, end, &packed);
-    for (size_t at = 0; at < packed.size;) {
-        ssize_t count = write(out, packed.data + at, packed.size - at);
-        if (count < 0 && errno != EINTR)
-            _exit(1);
-        at += count > 0 ? (size_t)count : 0;
-    }
-    _exit(0);
+    _exit(write_all(out, packed.data, packed.size) ? 0 : 1);
 }
 
 /* ---- in the parent ---- */

@@ -181,10 +181,6 @@ bool version_is_before(const struct server *server, uint32_t major, uint32_t min
 bool program_write_file(const char *folder, const char *name, const char *content,
                         struct error *error)
 {
-    struct file_out file = {0};
-    if (!directories_make(folder, error) ||
-        !file_out_open(&file, str("%s/%s", folder, name), error))
-        return false;
-    fputs(content, file.stream);
-    return file_out_keep(&file, error);
+    return directories_make(folder, error) &&
+           file_write(str("%s/%s", folder, name), content, error);
 }

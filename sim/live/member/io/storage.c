@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "sim/base/file.h"
 #include "sim/base/stopwatch.h"
 
 /* This function and the next two return false with errno set on failure. */
@@ -23,13 +24,7 @@ static bool read_all(int file, struct bytes *into)
 
 static bool append_durably(int file, const struct bytes *bytes)
 {
-    for (size_t done = 0; done < bytes->size;) {
-        ssize_t count = write(file, bytes->data + done, bytes->size - done);
-        if (count < 0 && errno != EINTR)
-            return false;
-        done += count > 0 ? (size_t)count : 0;
-    }
-    return fdatasync(file) == 0;
+    return write_all(file, bytes->data, bytes->size) && fdatasync(file) == 0;
 }
 
 /* Syncs the folder that contains `path`: a new file's name is durable only after that. */
