@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 
 const char *json_number(const cJSON *value)
 {
@@ -21,6 +21,27 @@ char *json_text(const cJSON *value)
     char *text = cJSON_PrintUnformatted(value);
     must(text != NULL);
     return text;
+}
+
+const char *json_str(const cJSON *value)
+{
+    return str_take(&(struct text){.data = json_text(value)});
+}
+
+const char *json_quoted(const char *text)
+{
+    cJSON *string = cJSON_CreateString(text);
+    const char *quoted = json_str(string);
+    cJSON_Delete(string);
+    return quoted;
+}
+
+void json_put(cJSON *object, const char *key, cJSON *value)
+{
+    if (json_member(object, key))
+        cJSON_ReplaceItemInObjectCaseSensitive(object, key, value);
+    else
+        cJSON_AddItemToObject(object, key, value);
 }
 
 static uint32_t mark_of(const struct json *json, const cJSON *node)

@@ -58,12 +58,18 @@ cJSON *json_parent(const struct json *json, const cJSON *value);
 bool json_contains(const struct json *json, const cJSON *value, const cJSON *inner);
 /* Changes the key of a member. */
 void json_rename(cJSON *member, const char *key);
+/* Replaces the value of a key, or adds the key. Does not mark the value. */
+void json_put(cJSON *object, const char *key, cJSON *value);
 /* Adds `node` to an object, and marks it as written where `origin` is. Returns `node`. */
 cJSON *json_add(struct json *json, cJSON *object, const char *key, cJSON *node,
                 const cJSON *origin);
 
 /* The value in one line; the caller frees it. */
 char *json_text(const cJSON *value);
+/* The same as a scoped string (str.h). */
+const char *json_str(const cJSON *value);
+/* Returns the text as a JSON string, with its quotes. It is a scoped string too. */
+const char *json_quoted(const char *text);
 
 /* Where a value stands, or where its key does. */
 void json_place(const struct json *json, const cJSON *value, bool key, struct place *place);

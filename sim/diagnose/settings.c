@@ -18,13 +18,8 @@
 static const char *raft_json(const char *preset, const char *file, struct strs keys)
 {
     struct strs members = STRS(str("\"preset\": \"%s\"", preset));
-    if (file) {
-        cJSON *path = tree_of_text(file);
-        char *quoted = json_text(path);
-        strs_add(&members, str("\"settings\": %s", quoted));
-        free(quoted);
-        cJSON_Delete(path);
-    }
+    if (file)
+        strs_add(&members, str("\"settings\": %s", json_quoted(file)));
     return str("{%s}", JOIN(", ", strs_join(members, ", "), strs_join(keys, ", ")));
 }
 

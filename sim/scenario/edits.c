@@ -145,11 +145,9 @@ struct key_edits {
 static const char *unquoted_json_or_default(const cJSON *value, const char *otherwise)
 {
     struct text text = {0};
-    char *json = value ? json_text(value) : NULL;
-    for (const char *at = json ? json : otherwise; *at; at++)
+    for (const char *at = value ? json_str(value) : otherwise; *at; at++)
         if (*at != '"')
             text_bytes(&text, at, 1);
-    free(json);
     return str_take(&text);
 }
 

@@ -61,10 +61,7 @@ static void put_member(struct json *json, struct json_mark mark, cJSON *object, 
                        cJSON *value)
 {
     mark.parent = (uint32_t)object->valueint;
-    if (json_member(object, key))
-        must(cJSON_ReplaceItemInObjectCaseSensitive(object, key, value));
-    else
-        must(cJSON_AddItemToObject(object, key, value));
+    json_put(object, key, value);
     json_adopt(json, value, &mark);
 }
 

@@ -111,12 +111,11 @@ static bool is_one_group(const cJSON *value)
 /* Returns `, "key": value`. A value that is long or that may be wrong is shown as "...". */
 static const char *spell_member(const char *key, const cJSON *value)
 {
-    char *text = json_text(value);
+    const char *text = json_str(value);
     bool names = text[strspn(text, "[")] == '"' && strlen(text) <= SPELLED_MAX;
     struct text spaced = {0};
     for (const char *at = names ? text : "..."; *at; at++)
         text_add(&spaced, *at == ',' && at[1] && strchr("\"[", at[1]) ? "%c " : "%c", *at);
-    free(text);
     return str(", \"%s\": %s", key, str_take(&spaced));
 }
 

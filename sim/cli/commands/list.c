@@ -56,15 +56,13 @@ static bool is_told(const cJSON *rows, const cJSON *row)
 /* JSON with a space after each comma and colon outside its strings. */
 static void add_json(struct text *text, size_t column, const cJSON *value)
 {
-    char *printed = json_text(value);
     struct text spaced = {0};
     bool quoted = false;
-    for (const char *at = printed; *at; at++) {
+    for (const char *at = json_str(value); *at; at++) {
         quoted ^= *at == '"';
         text_add(&spaced, !quoted && (*at == ',' || *at == ':') ? "%c " : "%c", *at);
     }
     add_wrapped(text, column, str_take(&spaced));
-    free(printed);
 }
 
 /* "parameters: sides (required), one_way, reset, for", and the example below. */

@@ -184,8 +184,7 @@ static void lower_latency(const struct fixes *fixes, struct fix *fix, const char
     bool is_rtt = strcmp(key->string, "rtt") == 0;
     struct trial_variant as_default = {0};
     struct scenario copy = {0};
-    char *value = json_text(key);
-    variant_add_override(&as_default, "network.%s=%s", key->string, value);
+    variant_add_override(&as_default, "network.%s=%s", key->string, json_str(key));
     if (apply_variant(&as_default, fixes->scenario, &copy)) {
         const struct distribution *latency = &copy.classes[0].latency;
         bool spikes = has_spikes(fixes, latency);
@@ -195,7 +194,6 @@ static void lower_latency(const struct fixes *fixes, struct fix *fix, const char
             fix_set(fix, "%s.%s=%s", path, key->string,
                     rounded_duration(is_rtt ? 2 * ns : ns).text);
     }
-    free(value);
     scenario_close(&copy);
 }
 

@@ -126,10 +126,8 @@ static void propose_undoing(struct fixes *fixes, enum settings_owner owner, cons
     }
     fix->traits = cJSON_IsBool(key) ? KEEPS_SAFE | KEEPS_DATA : owner == OF_ELECTOR ? TIMERS : 0;
     fix->condition = str("%s setting \"%s\"", owners[owner], key->string);
-    char *value = json_text(key);
-    fix->does =
-        str("Remove %s setting %s%s", owners[owner], key->string, IF(!key->child, " = %s", value));
-    free(value);
+    fix->does = str("Remove %s setting %s%s", owners[owner], key->string,
+                    IF(!key->child, " = %s", json_str(key)));
     fix->undone = name_hash(fix->condition);
 }
 

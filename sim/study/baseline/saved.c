@@ -20,12 +20,10 @@ enum { EDITS_SHOWN = 2 };
 static void copy_key(cJSON *to, const cJSON *from, const char *key)
 {
     const cJSON *value = json_member(from, key);
-    if (!value)
-        cJSON_DeleteItemFromObjectCaseSensitive(to, key);
-    else if (json_member(to, key))
-        cJSON_ReplaceItemInObjectCaseSensitive(to, key, cJSON_Duplicate(value, true));
+    if (value)
+        json_put(to, key, cJSON_Duplicate(value, true));
     else
-        cJSON_AddItemToObject(to, key, cJSON_Duplicate(value, true));
+        cJSON_DeleteItemFromObjectCaseSensitive(to, key);
 }
 
 /* ---- the user's code ---- */
@@ -60,11 +58,8 @@ void baseline_use_current_code(struct baseline *baseline, const struct scenario 
 static bool read_tree(struct scenario *scenario, const char *file, const cJSON *tree)
 {
     struct error ignored;
-    char *text = json_text(tree);
     scenario_close(scenario);
-    bool read = variant_read(scenario, file, text, NULL, &ignored);
-    free(text);
-    return read;
+    return variant_read(scenario, file, json_str(tree), NULL, &ignored);
 }
 
 /* Reads `tree`. For as long as it is invalid, takes one more part from `own`: the saved checks may

@@ -107,9 +107,8 @@ enum rating weigh_objectives(struct change_verdict *verdict, enum rating so_far,
 const char *objectives_as_setting(const struct scenario *scenario)
 {
     struct json json = scenario_json(scenario);
-    char *objectives = json_text(json_member(json.root, OBJECTIVES_KEY));
-    const char *setting = str(OBJECTIVES_KEY "=%s", objectives);
-    free(objectives);
+    const char *setting =
+        str(OBJECTIVES_KEY "=%s", json_str(json_member(json.root, OBJECTIVES_KEY)));
     json_close(&json);
     return setting;
 }

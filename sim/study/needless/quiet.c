@@ -254,9 +254,7 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
     set_json_key(
         json.root, "duration",
         cJSON_CreateString(duration_write(last_node_start_ns(scenario) + plan->duration_ns).text));
-    char *text = json_text(json.root);
-    bool ok = variant_read(crash_free, scenario->file, text, &plan->changes, &error);
-    free(text);
+    bool ok = variant_read(crash_free, scenario->file, json_str(json.root), &plan->changes, &error);
     json_close(&json);
     return ok;
 }

@@ -27,9 +27,7 @@ static const char *words_of(const cJSON *value)
 {
     enum { COLUMNS = 1000 };
     struct text words = {0};
-    char *whole = cJSON_IsString(value) ? copy_text(value->valuestring) : json_text(value);
-    draw_clipped(whole, COLUMNS, &words);
-    free(whole);
+    draw_clipped(cJSON_IsString(value) ? value->valuestring : json_str(value), COLUMNS, &words);
     return str_take(&words);
 }
 
@@ -100,10 +98,7 @@ static void compare(const cJSON *first, const cJSON *second, const char *path, s
     bool both = second && cJSON_IsObject(first) && cJSON_IsObject(second);
     both = both || (second && cJSON_IsArray(first) && cJSON_IsArray(second) &&
                     cJSON_GetArraySize(first) == cJSON_GetArraySize(second));
-    char *one = json_text(first), *other = second ? json_text(second) : NULL;
-    bool same = other && strcmp(one, other) == 0;
-    free(one);
-    free(other);
+    bool same = second && strcmp(json_str(first), json_str(second)) == 0;
     if (!same && both)
         compare_members(first, second, path, changes);
     else if (!same)

@@ -5,18 +5,10 @@
 #include "sim/scenario/groups.h"
 #include "sim/study/starter/described.h"
 
-static void set_member(cJSON *object, const char *key, cJSON *value)
-{
-    if (json_member(object, key))
-        cJSON_ReplaceItemInObjectCaseSensitive(object, key, value);
-    else
-        cJSON_AddItemToObject(object, key, value);
-}
-
 static void copy_members(cJSON *object, const cJSON *from)
 {
     for (const cJSON *member = from ? from->child : NULL; member; member = member->next)
-        set_member(object, member->string, cJSON_Duplicate(member, true));
+        json_put(object, member->string, cJSON_Duplicate(member, true));
 }
 
 /* ---- names ---- */
@@ -66,7 +58,7 @@ static void list_numbered_nodes(cJSON *cluster, const cJSON *names)
         cJSON_AddItemToArray(list, cJSON_CreateString(name));
     }
     if (is_renamed)
-        set_member(cluster, "nodes", list);
+        json_put(cluster, "nodes", list);
     else
         cJSON_Delete(list);
 }
@@ -108,7 +100,7 @@ static void carry_hardware(cJSON *root, const cJSON *keys)
     for (size_t i = 0; i < countof(hardware); i++) {
         const cJSON *own = json_member(keys, hardware[i]);
         if (own)
-            set_member(root, hardware[i], cJSON_Duplicate(own, true));
+            json_put(root, hardware[i], cJSON_Duplicate(own, true));
         else
             cJSON_DeleteItemFromObjectCaseSensitive(root, hardware[i]);
     }
@@ -125,7 +117,7 @@ static void carry_servers(cJSON *cluster, const cJSON *own)
     cJSON_Delete(spare);
     /* The faults are meant for a running cluster, and a slow start could outlast the warm-up. */
     if (json_member(own, "startup"))
-        set_member(cluster, "warm_start", cJSON_CreateTrue());
+        json_put(cluster, "warm_start", cJSON_CreateTrue());
 }
 
 static void carry_offsets_topic(cJSON *topics, const cJSON *options)
@@ -178,7 +170,7 @@ static cJSON *merge_client(const cJSON *generated, const cJSON *own)
         cJSON *value = cJSON_Duplicate(is_operation(member) ? schedule : member, true);
         if (is_operation(member))
             copy_members(value, member);
-        set_member(client, member->string, value);
+        json_put(client, member->string, value);
     }
     return client;
 }
@@ -206,37 +198,25 @@ static void carry_clients(cJSON *root, const cJSON *own_clients)
             cJSON_SetValuestring(group, filed_client_group(group->valuestring, ++consumers));
         cJSON_AddItemToArray(clients, added);
     }
-    set_member(root, "clients", clients);
+    json_put(root, "clients", clients);
 }
 
 /* ---- the text ---- */
-
-static void add_value(struct text *text, const cJSON *value)
-{
-    char *line = json_text(value);
-    text_add(text, "%s", line);
-    free(line);
-}
 
 /* Writes a line for each entry of a list or an object. */
 static void add_key(struct text *text, const cJSON *key)
 {
     text_add(text, "  \"%s\": ", key->string);
     if (!key->child) {
-        add_value(text, key);
+        text_add(text, "%s", json_str(key));
         return;
     }
     text_add(text, "%s", cJSON_IsArray(key) ? "[" : "{");
     for (const cJSON *entry = key->child; entry; entry = entry->next) {
         text_add(text, "\n    ");
-        if (cJSON_IsObject(key)) {
-            cJSON *name = cJSON_CreateString(entry->string);
-            add_value(text, name);
-            text_add(text, ": ");
-            cJSON_Delete(name);
-        }
-        add_value(text, entry);
-        text_add(text, "%s", entry->next ? "," : "");
+        if (cJSON_IsObject(key))
+            text_add(text, "%s: ", json_quoted(entry->string));
+        text_add(text, "%s%s", json_str(entry), entry->next ? "," : "");
     }
     text_add(text, "\n  %s", cJSON_IsArray(key) ? "]" : "}");
 }

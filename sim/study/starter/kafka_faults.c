@@ -19,9 +19,7 @@ static void append_extra_json_members(struct text *text, const cJSON *member)
             strcmp(member->string, "min_insync_replicas") == 0 ||
             strcmp(member->string, "rules") == 0)
             continue; /* the callers write these keys themselves */
-        char *value = json_text(member);
-        text_add(text, ", \"%s\": %s", member->string, value);
-        free(value);
+        text_add(text, ", \"%s\": %s", member->string, json_str(member));
     }
 }
 

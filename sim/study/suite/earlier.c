@@ -226,9 +226,7 @@ static const char *settings_files_of(const char *path)
         scenario_open_file(&json, path, &(struct error){0})
             ? json_member(json_member(json_member(json.root, "cluster"), "raft"), "settings")
             : NULL;
-    char *text = files ? json_text(files) : NULL;
-    const char *written = text ? str_escaped(str("%s", text)) : "none";
-    free(text);
+    const char *written = files ? str_escaped(json_str(files)) : "none";
     json_close(&json);
     return written;
 }
