@@ -8,11 +8,6 @@
 
 enum { DIGITS_MAX = 160, EXPONENT_MAX = 400 };
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 /* The digits of a number and where its point stands among them. */
 struct digits {
     uint32_t count;

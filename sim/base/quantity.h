@@ -4,6 +4,11 @@
 
 #include "sim/base/text.h"
 
+static inline bool is_digit(int c)
+{
+    return c >= '0' && c <= '9';
+}
+
 /* Whole numbers in JSON are exact up to here, in every reader. */
 #define WHOLE_MAX ((UINT64_C(1) << 53) - 1)
 

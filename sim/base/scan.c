@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/quantity.h"
+
 /* Where the scanner is. `key` is the key whose value comes next. */
 struct head {
     const unsigned char *at, *end;
@@ -58,11 +60,6 @@ static bool unexpected(struct head *head, const char *why)
 static int peek(const struct head *head)
 {
     return head->at < head->end ? *head->at : -1;
-}
-
-static bool is_digit(int byte)
-{
-    return byte >= '0' && byte <= '9';
 }
 
 static bool is_letter(int byte)

@@ -60,6 +60,11 @@ const char *str_capital(const char *words)
     return *words >= 'a' && *words <= 'z' ? str("%c%s", *words - 'a' + 'A', words + 1) : words;
 }
 
+const char *str_lower_initial(const char *words)
+{
+    return *words >= 'A' && *words <= 'Z' ? str("%c%s", *words - 'A' + 'a', words + 1) : words;
+}
+
 /* ---- lists ---- */
 
 void strs_add(struct strs *list, const char *item)
@@ -72,10 +77,16 @@ void strs_add(struct strs *list, const char *item)
 
 void strs_add_once(struct strs *list, const char *item)
 {
-    for (size_t i = 0; item && i < list->count; i++)
-        if (strcmp(list->items[i], item) == 0)
-            return;
-    strs_add(list, item);
+    if (item && !strs_contain(*list, item))
+        strs_add(list, item);
+}
+
+bool strs_contain(struct strs list, const char *item)
+{
+    for (size_t i = 0; i < list.count; i++)
+        if (strcmp(list.items[i], item) == 0)
+            return true;
+    return false;
 }
 
 struct strs strs_of(const char *const *items, size_t count)

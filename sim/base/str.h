@@ -26,6 +26,8 @@ const char *str(const char *format, ...) __attribute__((format(printf, 1, 2), re
 const char *str_take(struct text *text);
 /* Returns the words with a capital first letter. */
 const char *str_capital(const char *words);
+/* Returns the words with a lower-case first letter. */
+const char *str_lower_initial(const char *words);
 
 /* ---- lists ---- */
 
@@ -38,6 +40,7 @@ struct strs {
 void strs_add(struct strs *list, const char *item);
 /* Also leaves out an item that the list has already. */
 void strs_add_once(struct strs *list, const char *item);
+bool strs_contain(struct strs list, const char *item);
 struct strs strs_of(const char *const *items, size_t count);
 #define STRS(...)                                                                                  \
     strs_of((const char *const[]){__VA_ARGS__}, countof(((const char *const[]){__VA_ARGS__})))

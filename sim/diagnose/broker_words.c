@@ -255,7 +255,7 @@ static const char *describe_broker_history(const struct logged_brokers *brokers)
                    : IF(!fenced && moves > 1, "Partitions lost their leader %s.", str_times(moves));
     const char *latest = describe_lost_partitions(brokers->incident->logs, last, true);
     return SENTENCES(out > (size_t)is_still_fenced(last) ? describe_still_fenced(brokers) : "",
-                     *how_often ? str("%s Most recently, %s", how_often, lower_initial(latest))
+                     *how_often ? str("%s Most recently, %s", how_often, str_lower_initial(latest))
                                 : latest,
                      IF(last->cause == HANDOVER_UNKNOWN, "These logs do not show why."));
 }

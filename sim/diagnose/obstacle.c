@@ -9,18 +9,10 @@
 
 enum { NAMES_MAX = 7 };
 
-static bool names_contain(struct strs names, const char *name)
-{
-    for (size_t i = 0; i < names.count; i++)
-        if (strcmp(names.items[i], name) == 0)
-            return true;
-    return false;
-}
-
 /* Ignores duplicates. Beyond NAMES_MAX names, it just notes that some were left out. */
 static void names_add(struct strs *names, const char *name)
 {
-    if (!names_contain(*names, name) && names->count <= NAMES_MAX)
+    if (!strs_contain(*names, name) && names->count <= NAMES_MAX)
         strs_add(names, names->count < NAMES_MAX ? name : "others");
 }
 
@@ -185,7 +177,7 @@ static const char *who_cannot_reach(struct strs nodes, struct strs peers, enum r
     struct strs others = {0};
     size_t shown = min_u64(peers.count, NAMES_MAX);
     for (size_t i = 0; i < shown; i++)
-        if (!names_contain(nodes, peers.items[i]))
+        if (!strs_contain(nodes, peers.items[i]))
             strs_add(&others, peers.items[i]);
     bool mutual = shown > others.count + 1, rejected = reason_is_error_reply_from_peer(reason);
     const char *whom = mutual ? JOIN(rejected ? " and " : " or ", "each other", strs_and(others))

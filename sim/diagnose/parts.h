@@ -45,8 +45,6 @@ const char *diagnosis_summary(const struct incident *incident);
  * (20:24:07.076). m3 was elected 0.9 s later." */
 const char *logged_outage_summary(const struct incident *incident,
                                   const struct logged_outage *outage);
-/* Lowercases the first letter, so that the sentence can continue another. */
-const char *lower_initial(const char *sentence);
 /* Returns how certain the outage's cause is: "confirmed", "likely" or "unknown". */
 const char *certainty_name(const struct logged_outage *outage);
 /* Returns the cause and its certainty, or the possible causes if it is unknown. */

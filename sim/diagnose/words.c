@@ -67,11 +67,6 @@ static const char *elapsed_text(struct time_range from, struct time_range to)
                str_span(max_u64(count, 1) * (NS_PER_S / unit)));
 }
 
-const char *lower_initial(const char *sentence)
-{
-    return str("%c%s", tolower((unsigned char)*sentence), sentence + 1);
-}
-
 /* ---- outages ---- */
 
 /* Returns the most likely time range in which the leader was lost. */
@@ -523,7 +518,7 @@ static const char *outage_history(const struct incident *incident)
             "The cluster lost its leader %s%s%s. The longest outage began when %s",
             IF(incident->logs->forgotten_ns, "at least "), str_times(outages),
             IF(same && outage_sole_possible_cause(longest) != LOST_COUNT, " for the same reason"),
-            longest->before->leader ? summary : lower_initial(summary));
+            longest->before->leader ? summary : str_lower_initial(summary));
     bool lacks_terms = !incident->leadership_count && !incident->campaign_count &&
                        search_first(incident->logs, &timeouts);
     return SENTENCES(

@@ -7,11 +7,7 @@
 
 static bool is_latency_metric(const char *metric)
 {
-    static const char *const names[] = {"command.latency_ms", "read.latency_ms", "read.slowest_ms"};
-    for (size_t i = 0; i < countof(names); i++)
-        if (strcmp(metric, names[i]) == 0)
-            return true;
-    return false;
+    return strs_contain(STRS("command.latency_ms", "read.latency_ms", "read.slowest_ms"), metric);
 }
 
 uint32_t find_failed_latency_check(const struct run *run)

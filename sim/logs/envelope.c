@@ -22,16 +22,12 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/base/quantity.h"
 #include "sim/logs/line.h"
 #include "sim/logs/loose_json.h"
 #include "sim/logs/record.h"
 
 enum { ENVELOPES_MAX = 6 };
-
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
 
 /* Returns the length of the run of letters, digits and "-_./@" at `at`. */
 static size_t name_length(const char *at)

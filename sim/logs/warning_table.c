@@ -44,11 +44,6 @@ struct warning_table *warning_table_new(void)
 
 /* ---- the words of a line ---- */
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 /* Besides letters and digits, "-./_:@" count, so that an address or a path is one word. */
 static bool is_word_character(char c)
 {

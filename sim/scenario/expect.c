@@ -112,15 +112,6 @@ static bool read_bounds(struct reader *reader, const cJSON *value, struct expect
 
 /* ---- expectations ---- */
 
-static bool is_liveness(const char *word)
-{
-    static const char *const words[] = {"holds", "absent", "holds:outsiders", "absent:outsiders"};
-    for (size_t i = 0; i < countof(words); i++)
-        if (strcmp(word, words[i]) == 0)
-            return true;
-    return false;
-}
-
 static bool read_word(struct reader *reader, const cJSON *value, struct expectation *expectation)
 {
     static const char broken[] = "broken:";
@@ -136,7 +127,7 @@ static bool read_word(struct reader *reader, const cJSON *value, struct expectat
     else if (safety)
         known = known || (strncmp(word, broken, strlen(broken)) == 0 && word[strlen(broken)]);
     else
-        known = is_liveness(word);
+        known = strs_contain(STRS("holds", "absent", "holds:outsiders", "absent:outsiders"), word);
     if (!known)
         return refuse_got(reader, value,
                           linearizable ? "\"holds\" or \"broken\""
@@ -150,10 +141,8 @@ static bool read_word(struct reader *reader, const cJSON *value, struct expectat
 
 static bool is_statistic(const char *name)
 {
-    static const char *const names[] = {"min", "max", "mean", "count", "first", "last"};
-    for (size_t i = 0; i < countof(names); i++)
-        if (strcmp(names[i], name) == 0)
-            return true;
+    if (strs_contain(STRS("min", "max", "mean", "count", "first", "last"), name))
+        return true;
     size_t digits = name[0] == 'p' ? strspn(name + 1, "0123456789") : 0;
     return digits >= 1 && name[1 + digits] == '\0';
 }

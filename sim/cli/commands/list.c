@@ -169,11 +169,7 @@ static struct strs names_of(const cJSON *row)
 
 static bool is_called(const cJSON *row, const char *name)
 {
-    struct strs names = names_of(row);
-    for (size_t i = 0; i < names.count; i++)
-        if (strcmp(names.items[i], name) == 0)
-            return true;
-    return false;
+    return strs_contain(names_of(row), name);
 }
 
 /* The row of that name or alias, or NULL. */

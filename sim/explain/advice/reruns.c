@@ -12,11 +12,6 @@
 #include "sim/show/tally.h"
 #include "sim/study/needless/shorter.h"
 
-static const char *lower_case(const char *words)
-{
-    return str("%c%s", tolower((unsigned char)*words), words + 1);
-}
-
 /* Returns all --set values of the row's command. */
 static struct strs sets_of(const struct advice *advice, const struct row *row)
 {
@@ -94,7 +89,7 @@ static const char *notes_text(const struct explain *explain, const struct row *r
     bool brief = is_brief(explain);
     struct strs sentences = {0};
     if (row->remedy && (row->is_cause || row->is_enough_alone))
-        strs_add(&sentences, str("Remedy: %s.", lower_case(row->remedy)));
+        strs_add(&sentences, str("Remedy: %s.", str_lower_initial(row->remedy)));
     if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone)
         strs_add(&sentences, "No clear cause.");
     if (!brief && row->kind == ROW_CHANGE && *fix_reason(&row->fix))
@@ -135,7 +130,7 @@ static void add_gaps(const struct explain *explain, const struct advice *advice,
                             IF(!system_has_settings(preset),
                                "%s has no configurable Raft settings.", preset)));
     for (size_t i = 0; i < advice->unhelpful.count && !is_brief(explain); i++)
-        strs_add(&unhelpful, lower_case(advice->unhelpful.items[i]));
+        strs_add(&unhelpful, str_lower_initial(advice->unhelpful.items[i]));
     if (unhelpful.count)
         lines_add(lines, "no help",
                   str("Tried without a clear gain: %s.", strs_join(unhelpful, "; ")));
