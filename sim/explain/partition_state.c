@@ -16,16 +16,6 @@ uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id)
     return count;
 }
 
-/* Returns the partitions in the newest metadata of any node, or NULL if no node has started yet. */
-static const struct metadata_partition *newest_metadata(const struct cluster_state *cluster)
-{
-    const struct metadata *newest = &cluster->brokers->items[1].metadata;
-    for (uint32_t id = 2; id <= cluster->node_count; id++)
-        if (!newest->partitions || cluster->brokers->items[id].metadata.applied > newest->applied)
-            newest = &cluster->brokers->items[id].metadata;
-    return newest->partitions;
-}
-
 /* Returns a phrase for why the assigned leader is not leading, or NULL if it is. */
 static const char *why_not_leading(const struct cluster_state *cluster, uint32_t partition,
                                    uint32_t leader)
@@ -50,7 +40,7 @@ struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
     struct troubled unhealthy = {.named = 0}, rest = {.named = 0};
     if (!cluster->brokers)
         return unhealthy;
-    const struct metadata_partition *partitions = newest_metadata(cluster);
+    const struct metadata_partition *partitions = newest_partitions(cluster);
     if (!partitions)
         return (struct troubled){.leaderless = data_partition_count(cluster->scenario)};
     for (uint32_t i = 0; i < cluster->brokers->layout->partition_count; i++) {
@@ -80,7 +70,7 @@ const char *unhealthy_partitions_text(const struct cluster_state *cluster,
 const char *partition_state_text(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct metadata_layout *layout = cluster->brokers->layout;
-    const struct metadata_partition *state = &newest_metadata(cluster)[partition];
+    const struct metadata_partition *state = &newest_partitions(cluster)[partition];
     const char *obstacle =
         state->leader ? why_not_leading(cluster, partition, state->leader) : NULL;
     const char *leader = !state->leader ? "has no leader"

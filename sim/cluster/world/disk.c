@@ -550,15 +550,6 @@ static void tear(struct disk *disk, struct raft_write *write, uint64_t bits)
     make_durable(disk, write);
 }
 
-static void drop_waiting(struct world *world, struct pending *pending)
-{
-    for (struct packet *packet = pending->waiting, *next; packet; packet = next) {
-        next = packet->next;
-        packet_free(world, packet);
-    }
-    pending->waiting = NULL;
-}
-
 void disk_crash(struct world *world, struct node *node)
 {
     struct disk *disk = &node->state.disk;
@@ -571,7 +562,8 @@ void disk_crash(struct world *world, struct node *node)
         survive = (size_t)chance_between(chance_draw(key, number), 0, disk->count - first - 1);
     for (size_t i = 0; i < disk->count; i++) {
         struct pending *pending = at(disk, i);
-        drop_waiting(world, pending);
+        packet_free_chain(world, pending->waiting);
+        pending->waiting = NULL;
         if (i < first)
             continue;
         if (i < first + survive) {

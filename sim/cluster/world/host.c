@@ -451,10 +451,7 @@ void host_exit(struct world *world, struct event *event)
 
 void host_stop(struct world *world, struct node *node)
 {
-    for (struct packet *packet = node->state.queued, *next; packet; packet = next) {
-        next = packet->next;
-        packet_free(world, packet);
-    }
+    packet_free_chain(world, node->state.queued);
     node->state.queued = NULL;
     node->sender = (struct sender){0};
 }

@@ -82,15 +82,6 @@ static uint64_t name_of_child(const struct entry *child)
     return is_assignment(word) ? name_hash(str("%.*s", (int)strcspn(word, "=") + 1, word)) : 0;
 }
 
-static struct entry *append_copy(struct outline *outline, struct entry *parent,
-                                 const struct entry *original)
-{
-    struct entry *copy = outline_add(outline, parent, original->kind, original->line);
-    *copy = *original;
-    copy->next = NULL;
-    return copy;
-}
-
 static bool merge_entry(const struct merger *merger, struct entry *into, const struct entry *from);
 
 /* Copies the children of `into` before changing them, because a YAML alias may share them. */
@@ -118,12 +109,12 @@ static bool merge_children(const struct merger *merger, struct entry *into,
             later[*position] = NULL;
         if (is_one_of("null ~", word_of(override)))
             continue;
-        struct entry *copy = append_copy(merger->outline, into, child);
+        struct entry *copy = outline_add_copy(merger->outline, into, child);
         ok = !override || merge_entry(merger, copy, override);
     }
     for (size_t i = 0; i < count; i++)
         if (later[i])
-            append_copy(merger->outline, into, later[i]);
+            outline_add_copy(merger->outline, into, later[i]);
     map_close(&positions);
     return ok;
 }
@@ -159,7 +150,7 @@ static bool merge_entry(const struct merger *merger, struct entry *into, const s
                       "the files of one cluster, or number them in order",
                       outline_place(outline, from->line), from->key ? from->key : "this value",
                       outline_line(outline, into->line));
-    struct entry *old = append_copy(merger->outline, merger->replaced, into);
+    struct entry *old = outline_add_copy(merger->outline, merger->replaced, into);
     if (is_one_of("enabled type value", old->key)) /* Only the section says what these mean. */
         old->key = merger->section;
     *into = *from;
@@ -207,7 +198,7 @@ static bool add_layer(struct layers *layers, size_t earlier, struct layer layer,
         layers->shared =
             make_room(layers->shared, &layers->shared_room, layers->shared_count + 1, sizeof layer);
         layers->shared[layers->shared_count++] = (struct layer){
-            append_copy(merger.outline, NULL, layer.document), layer.syntax, layer.kind};
+            outline_add_copy(merger.outline, NULL, layer.document), layer.syntax, layer.kind};
     }
     if (layer.kind && id && !is_merged && !inherit_shared_files(layers, &layer, &merger))
         return false;

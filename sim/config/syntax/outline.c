@@ -110,6 +110,15 @@ struct entry *outline_add(struct outline *outline, struct entry *parent, enum en
     return entry;
 }
 
+struct entry *outline_add_copy(struct outline *outline, struct entry *parent,
+                               const struct entry *original)
+{
+    struct entry *copy = outline_add(outline, parent, original->kind, original->line);
+    *copy = *original;
+    copy->next = NULL;
+    return copy;
+}
+
 struct entry *outline_add_text(struct outline *outline, struct entry *parent, struct excerpt value)
 {
     struct entry *entry = outline_add(outline, parent, ENTRY_TEXT, value.lines[0]);

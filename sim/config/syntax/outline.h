@@ -86,6 +86,8 @@ void *outline_allocate(struct outline *outline, size_t count, size_t size);
 /* Adds an entry as the last child of `parent`, which may be NULL. */
 struct entry *outline_add(struct outline *outline, struct entry *parent, enum entry_kind kind,
                           uint32_t line);
+struct entry *outline_add_copy(struct outline *outline, struct entry *parent,
+                               const struct entry *original);
 struct entry *outline_add_text(struct outline *outline, struct entry *parent, struct excerpt value);
 void outline_add_unparsed(struct outline *outline, struct entry *parent, struct excerpt text);
 

@@ -118,14 +118,6 @@ static struct excerpt current_scalar_with_lines(struct loader *loader)
     return excerpt_finish(&draft, loader->parse->outline, line);
 }
 
-static void append_entry_copy(struct outline *outline, struct entry *parent,
-                              const struct entry *original)
-{
-    struct entry *copy = outline_add(outline, parent, original->kind, original->line);
-    *copy = *original;
-    copy->next = NULL;
-}
-
 /* Copies to `map` the members of `from` whose keys are not in `keys` yet, and adds those keys to
  * `keys`. */
 static void merge_members(struct outline *outline, struct entry *map, const struct entry *from,
@@ -135,7 +127,7 @@ static void merge_members(struct outline *outline, struct entry *map, const stru
         size_t known = keys->count;
         map_put(keys, member->key ? name_hash(member->key) : 0, 0, 0);
         if (keys->count > known || !member->key)
-            append_entry_copy(outline, map, member);
+            outline_add_copy(outline, map, member);
         else /* a duplicate still counts towards OUTLINE_ENTRIES_MAX, which bounds the work */
             outline->entry_count++;
     }
@@ -178,7 +170,7 @@ static bool load_members(struct loader *loader, struct entry *map, unsigned dept
         const struct entry *key = keys.first;
         struct entry *parent = strcmp(key->value.text, "<<") == 0 ? &merges : map;
         if (key->kind != ENTRY_TEXT)
-            append_entry_copy(outline, map, key);
+            outline_add_copy(outline, map, key);
         if (!load_entry(loader, parent, depth))
             return false;
         parent->last->key = key->value.text;
@@ -204,7 +196,7 @@ static bool load_alias(struct loader *loader, struct entry *parent)
     const uint64_t *index = map_find(&loader->anchors, name_hash(name), 0);
     if (!index)
         return refuse_at_current_event(loader, "invalid YAML: this alias has no anchor before it");
-    append_entry_copy(loader->parse->outline, parent, loader->anchored[*index]);
+    outline_add_copy(loader->parse->outline, parent, loader->anchored[*index]);
     parent->last->key = NULL;
     return true;
 }

@@ -15,21 +15,13 @@ uint64_t preset_dead_after_ns(const struct scenario *scenario)
     return scenario->preset ? preset_options(preset_find(scenario->preset)).host.dead_after_ns : 0;
 }
 
-static bool has_reads(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->client_count; i++)
-        if (scenario->clients[i].read.given)
-            return true;
-    return false;
-}
-
 /* Sets the options that cannot affect this scenario to the server's values, which are in `own`. */
 static void reset_unused_options(const struct scenario *scenario, const struct node_options *own,
                                  struct node_options *options)
 {
 #define DROP(member) (options->member = own->member)
     bool syncs_wait = distribution_high(&scenario->fsync) > 0 || scenario->delays_writes;
-    if (!has_reads(scenario))
+    if (!scenario->any_reads)
         DROP(raft.read), DROP(raft.read_lease_ns);
     if (!options->raft.pre_vote)
         DROP(raft.pre_vote_ignores_log);

@@ -40,7 +40,7 @@ static uint32_t find_columns(struct column *columns, enum metric_kind kind,
     return count;
 }
 
-static uint32_t column_named(const struct columns *columns, const char *name)
+uint32_t column_named(const struct columns *columns, const char *name)
 {
     const struct metric_ref ref = metric_named(name);
     return columns_find(columns, &ref);

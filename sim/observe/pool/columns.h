@@ -36,6 +36,7 @@ void columns_close(struct columns *columns);
 /* Returns the position of a metric among the columns of its kind, or NO_COLUMN. */
 #define NO_COLUMN UINT32_MAX
 uint32_t columns_find(const struct columns *columns, const struct metric_ref *ref);
+uint32_t column_named(const struct columns *columns, const char *name);
 static inline uint32_t columns_count(const struct columns *columns, enum metric_kind kind)
 {
     return kind == METRIC_RUN       ? columns->run_count

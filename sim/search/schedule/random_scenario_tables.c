@@ -177,19 +177,11 @@ static const struct alternatives faults_for_reads = {
      DEPOSE("['leader', $]"),
      DEPOSE("'leader'") ", " AT(200, "'do': 'drop', 'kinds': ['append'], 'for': @100")}};
 
-static bool has_reading_client(const struct scenario *cluster)
-{
-    for (uint32_t i = 0; i < cluster->client_count; i++)
-        if (cluster->clients[i].read.given)
-            return true;
-    return false;
-}
-
 void add_random_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     const struct scenario *cluster = &draft->cluster;
     uint64_t late_ns = until_ns - min_u64(until_ns, 3 * swarm_timeout_ns(cluster));
-    bool reads = has_reading_client(cluster);
+    bool reads = cluster->any_reads;
     /* In some scenarios, use only about two of the groups in `faults`. With too many faults no
      * leader is ever elected, so bugs in the leader's code would stay hidden. */
     uint64_t kept = dice_once_in(&draft->dice, reads ? 2 : 4) ? 2 : countof(faults);

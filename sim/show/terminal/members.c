@@ -45,19 +45,11 @@ static void open_row(const struct page *page, const struct deed *deed)
     page_event(page, deed->began_ns, str("\"%s\" was %s", deed_text(page, deed), fate));
 }
 
-static bool is_asked_for(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (action_does(scenario->items[i].action, EFFECTS_ON_MEMBERS))
-            return true;
-    return false;
-}
-
 void page_members(const struct page *page)
 {
     const struct members_change *changes;
     size_t count = strip_members(page->report->strip, &changes);
-    if (!count && !is_asked_for(page->scenario))
+    if (!count && !scenario_has_action_with_effect(page->scenario, EFFECTS_ON_MEMBERS))
         return;
     DOC_SECTION(page->doc, "MEMBERS", .note = IF(!count, "   no change was committed"));
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)

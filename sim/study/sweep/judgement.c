@@ -35,11 +35,8 @@ const char *sweep_failure_words(uint32_t verdict)
 const struct expectation *sweep_group_check(const struct sweep *sweep,
                                             const struct failure_group *group)
 {
-    const struct expectations *checks = &sweep->scenario->expect;
-    for (uint32_t i = 0; group->verdict == VERDICT_EXPECTATION && i < checks->count; i++)
-        if (strcmp(checks->items[i].text, group->detail) == 0)
-            return &checks->items[i];
-    return NULL;
+    return group->verdict == VERDICT_EXPECTATION ? expectation_find(sweep->scenario, group->detail)
+                                                 : NULL;
 }
 
 const char *sweep_group_failure(const struct sweep *sweep, const struct failure_group *group)

@@ -74,11 +74,8 @@ static void add_what_if_action(const struct action *action, cJSON *offers)
  * follow. */
 static uint64_t fault_length_ns(const struct scenario *scenario)
 {
-    uint64_t longest_ns = scenario->elector ? scenario->elector_options.timeout_ns : 0;
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        const struct raft_options *options = &scenario->nodes[id].options;
-        longest_ns = max_u64(longest_ns, options->election_max * timer_unit_ns(options));
-    }
+    uint64_t session_ns = scenario->elector ? scenario->elector_options.timeout_ns : 0;
+    uint64_t longest_ns = max_u64(session_ns, scenario_election_max_ns(scenario));
     return (2 * longest_ns / NS_PER_S + 1) * NS_PER_S;
 }
 
