@@ -1,5 +1,7 @@
 #include "sim/explain/end_kind.h"
 
+#include "sim/observe/run/run.h"
+
 const char *end_kind_name(enum end_kind kind)
 {
 #define X(id, name, title) name,
@@ -14,14 +16,6 @@ const char *end_kind_title(enum end_kind kind)
     static const char *const titles[] = {END_KINDS(X)};
 #undef X
     return titles[kind];
-}
-
-bool runs_only_user_library(const struct scenario *scenario)
-{
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (!scenario->nodes[id].backend.build)
-            return false;
-    return true;
 }
 
 bool run_failed_to_elect(const struct run *run)

@@ -39,7 +39,6 @@ enum { END_KIND_CANDIDATES = 2 };
 /* Returns true if Raft's liveness was violated, or if a user's library ended the run without a
  * working leader although a quorum was connected. */
 bool run_failed_to_elect(const struct run *run);
-bool runs_only_user_library(const struct scenario *scenario);
 /* Returns the kind of end state of a run that lacked a leader. */
 enum end_kind end_kind_of(const struct standstill *standstill);
 

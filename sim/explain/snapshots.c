@@ -2,6 +2,7 @@
 
 #include "sim/explain/explain.h"
 #include "sim/show/amounts.h"
+#include "sim/show/transport.h"
 
 static const struct catch_ups *catch_ups_of(const struct explain *explain)
 {
@@ -9,11 +10,6 @@ static const struct catch_ups *catch_ups_of(const struct explain *explain)
 }
 
 /* ---- heartbeats that share the bandwidth with a snapshot ---- */
-
-static uint64_t min_nonzero(uint64_t a, uint64_t b)
-{
-    return a && b ? min_u64(a, b) : a + b;
-}
 
 /* Returns the tightest bandwidth limit, in bits per second, that applies both to the snapshot and
  * to the leader's messages to `node`. Returns 0 if no limit applies to both. */

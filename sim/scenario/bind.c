@@ -91,6 +91,11 @@ bool refuse_item(const struct reader *reader, const struct item *item, const cha
     return false;
 }
 
+cJSON *raft_in(const struct json *json)
+{
+    return json_member(json_member(json->root, "cluster"), "raft");
+}
+
 bool refuse_value(const struct reader *reader, const cJSON *value, const char *format, ...)
 {
     struct place place;

@@ -200,4 +200,7 @@ const struct target_word *partition_role_at(size_t index);
 /* Returns the role with which the target begins, or NULL. */
 const struct target_word *partition_role_find(const char *target);
 
+/* Returns the scenario's "cluster.raft", or NULL. */
+cJSON *raft_in(const struct json *json);
+
 #endif

@@ -17,11 +17,6 @@ static const struct shape_key shape_keys[] = {
 
 /* ---- the key ---- */
 
-static cJSON *raft_in(const struct json *json)
-{
-    return json_member(json_member(json->root, "cluster"), "raft");
-}
-
 /* Returns NULL if the scenario has no preset, or an unknown one. */
 static const char *preset_in(const struct json *json)
 {

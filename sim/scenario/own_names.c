@@ -118,11 +118,6 @@ bool own_names_replace(struct json *json, struct error *error)
     return ok;
 }
 
-static cJSON *raft_in(const struct json *json)
-{
-    return json_member(json_member(json->root, "cluster"), "raft");
-}
-
 /* Moves a member to `detached`, which is made if it is NULL. Returns `detached`. */
 static cJSON *move_member(cJSON *object, cJSON *member, cJSON *detached)
 {

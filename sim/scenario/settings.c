@@ -405,17 +405,12 @@ static bool meets_settings(const char *item)
            setting_affects(item, "elector") || setting_affects(item, "topics");
 }
 
-static cJSON *raft_of(const struct json *json)
-{
-    return json_member(json_member(json->root, "cluster"), "raft");
-}
-
 static bool apply_any(const struct change *change)
 {
     const struct kafka_name *row = kafka_name_find(name_of_change(change->text), NULL);
     if (row)
         return apply_kafka_name(change, row);
-    if (changes_size_by_own_name(cJSON_GetStringValue(json_member(raft_of(change->json), "preset")),
+    if (changes_size_by_own_name(cJSON_GetStringValue(json_member(raft_in(change->json), "preset")),
                                  change->text))
         return apply(&(struct change){change->json, change->number,
                                       str("cluster.nodes%s", strchr(change->text, '=')),
@@ -433,7 +428,7 @@ static bool apply_any(const struct change *change)
 
 static void replace_preset(struct json *json, const struct preset *preset)
 {
-    cJSON *raft = raft_of(json);
+    cJSON *raft = raft_in(json);
     if (!cJSON_IsObject(raft))
         return;
     cJSON_DeleteItemFromObjectCaseSensitive(raft, "preset");
@@ -456,7 +451,7 @@ static bool apply_own_names(struct json *json, struct application application,
     cJSON *members = own_names_detach_from_raft(json);
     if (!members)
         return true;
-    bool reads_file = json_member(raft_of(json), "settings") != NULL;
+    bool reads_file = json_member(raft_in(json), "settings") != NULL;
     for (uint32_t i = 0; i < application.settings->count; i++)
         reads_file &= !setting_has_key(application.settings->items[i], DEPLOYED_KEY);
     size_t own_count = json->mark_count;
@@ -470,19 +465,19 @@ static bool apply_own_names(struct json *json, struct application application,
 /* The meaning of a system's names depends on the preset, so a change of the preset comes first. */
 static void change_preset_ahead(struct json *json, const struct settings *settings)
 {
-    const struct preset *earlier = preset_named_in(raft_of(json));
+    const struct preset *earlier = preset_named_in(raft_in(json));
     struct error reported_later;
-    for (uint32_t i = 0; i < settings->count && cJSON_IsObject(raft_of(json)); i++)
+    for (uint32_t i = 0; i < settings->count && cJSON_IsObject(raft_in(json)); i++)
         if (setting_has_key(settings->items[i], "cluster.raft.preset"))
             apply(&(struct change){json, i, settings->items[i], &reported_later});
-    remove_version_of_replaced_preset(json, raft_of(json), earlier);
+    remove_version_of_replaced_preset(json, raft_in(json), earlier);
 }
 
 /* Returns true if the timers count ticks after all changes. A "heartbeat" beside them can then only
  * be the system's own setting. */
 static bool keeps_ticks(const struct json *json, const struct settings *settings)
 {
-    bool has_ticks = json_member(raft_of(json), "heartbeat_ticks") != NULL;
+    bool has_ticks = json_member(raft_in(json), "heartbeat_ticks") != NULL;
     for (uint32_t i = 0; i < settings->count; i++) {
         const char *item = settings->items[i];
         if (setting_affects(item, "cluster.raft.heartbeat_ticks"))
@@ -507,13 +502,13 @@ static bool apply_under_preset(struct json *json, struct application application
     change_preset_ahead(json, settings);
     if (preset)
         replace_preset(json, preset);
-    select_preset_of_version(json, raft_of(json));
+    select_preset_of_version(json, raft_in(json));
     bool ok = apply_own_names(json, application, deployed, error);
     for (uint32_t i = 0; ok && i <= settings->count; i++) {
         const char *item = i < settings->count ? settings->items[i] : NULL;
         if (preset)
             replace_preset(json, preset);
-        select_preset_of_version(json, raft_of(json));
+        select_preset_of_version(json, raft_in(json));
         if (item && group_size_store_argument(json, i))
             continue;
         if (item && !setting_loads_code(item) && !setting_is_objective(item) &&
@@ -528,12 +523,12 @@ static bool apply_under_preset(struct json *json, struct application application
             count = 0;
         }
         if (item && deployed && !replaced && setting_has_key(item, DEPLOYED_KEY) &&
-            cJSON_IsString(json_member(raft_of(json), "settings")))
+            cJSON_IsString(json_member(raft_in(json), "settings")))
             deployed->replaced = replaced =
-                cJSON_DetachItemFromObjectCaseSensitive(raft_of(json), "settings");
-        const struct preset *earlier = preset_named_in(raft_of(json));
+                cJSON_DetachItemFromObjectCaseSensitive(raft_in(json), "settings");
+        const struct preset *earlier = preset_named_in(raft_in(json));
         ok = ok && (!item || apply_any(&(struct change){json, i, item, error}));
-        if (remove_version_of_replaced_preset(json, raft_of(json), earlier) && deployed &&
+        if (remove_version_of_replaced_preset(json, raft_in(json), earlier) && deployed &&
             deployed->summary.count)
             text_add(&deployed->summary, "; --set overrides that version");
         ok = ok && (!item || apply_own_names(json, application, deployed, error));
@@ -565,7 +560,7 @@ static bool may_change_raft(const struct json *json, const struct settings *sett
         if (setting_affects(settings->items[i], "cluster.raft") ||
             assigns_system_setting(json, settings->items[i]))
             return true;
-    const cJSON *raft = raft_of(json);
+    const cJSON *raft = raft_in(json);
     for (const cJSON *member = cJSON_IsObject(raft) ? raft->child : NULL; member;
          member = member->next)
         if (is_system_setting_member(json, member))
@@ -576,7 +571,7 @@ static bool may_change_raft(const struct json *json, const struct settings *sett
 /* Returns a copy of cluster.raft without its preset. */
 static cJSON *copy_raft_keys(const struct json *json)
 {
-    cJSON *keys = cJSON_Duplicate(raft_of(json), true);
+    cJSON *keys = cJSON_Duplicate(raft_in(json), true);
     cJSON_DeleteItemFromObjectCaseSensitive(keys, "preset");
     cJSON_DeleteItemFromObjectCaseSensitive(keys, VERSION_KEY);
     return keys;
@@ -603,7 +598,7 @@ static bool apply_for_preset_in(struct other_presets *others, const cJSON *objec
     bool ok = apply_under_preset(&copy, others->application, preset, &deployed, &why) ||
               refuse_value(&(struct reader){.json = others->json, .error = error}, name,
                            "the cluster's settings do not fit this preset: %s", why.text);
-    if (ok && raft_of(&copy))
+    if (ok && raft_in(&copy))
         cJSON_AddItemToObject(others->results, preset->name, copy_raft_keys(&copy));
     text_close(&deployed.summary);
     json_close(&copy);
@@ -633,7 +628,7 @@ static void keep_differing_results(struct json *json, const cJSON *results)
             cJSON_AddItemToObject(differing, keys->string, cJSON_Duplicate(keys, true));
     cJSON_DeleteItemFromObjectCaseSensitive(cluster, BY_PRESET_KEY);
     if (differing->child)
-        json_add(json, cluster, BY_PRESET_KEY, differing, usual ? raft_of(json) : cluster);
+        json_add(json, cluster, BY_PRESET_KEY, differing, usual ? raft_in(json) : cluster);
     else
         cJSON_Delete(differing);
     cJSON_Delete(usual);

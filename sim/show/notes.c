@@ -7,6 +7,7 @@
 #include "sim/base/html.h"
 #include "sim/base/object.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/run/run.h"
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/preset.h"
@@ -187,18 +188,10 @@ static const char *describe_multi_raft_caveat(const struct scenario *scenario)
                groups->unit, IF(groups->contend, "at least "));
 }
 
-static bool runs_built_in_raft(const struct scenario *scenario)
-{
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (!scenario->nodes[id].backend.build)
-            return true;
-    return false;
-}
-
 static const char *describe_preset_gap(const struct scenario *scenario)
 {
     const struct preset_gap *gap = preset_gap_of(scenario->preset);
-    return gap && (!gap->is_in_library || runs_built_in_raft(scenario)) ? gap->sentence : "";
+    return gap && (!gap->is_in_library || !runs_only_user_library(scenario)) ? gap->sentence : "";
 }
 
 /* Warns if a fault's outcome depends on a behaviour that neither the preset nor the scenario sets.

@@ -11,7 +11,7 @@ static const struct link_class *link_class_of(const struct scenario *scenario, u
 
 /* ---- settings ---- */
 
-static uint64_t min_nonzero(uint64_t a, uint64_t b)
+uint64_t min_nonzero(uint64_t a, uint64_t b)
 {
     return a && b ? min_u64(a, b) : max_u64(a, b);
 }

@@ -11,6 +11,8 @@
 const char *transport_text(const struct scenario *scenario);
 /* Returns the bandwidth of the slowest link or interface in bits per second, or 0 if unlimited. */
 uint64_t least_bandwidth(const struct scenario *scenario);
+/* Returns the tighter of two limits, where 0 means no limit. */
+uint64_t min_nonzero(uint64_t a, uint64_t b);
 /* Returns a warning if the scenario can stall TCP connections, and some versions of its system
  * reconnect more slowly than simulated. `flag` is the command's flag for changing a setting, such
  * as "--set", or "" to name only the key. */

@@ -202,6 +202,14 @@ bool scenario_runs_user_code(const struct scenario *scenario)
     return scenario->elector && scenario->elector->build;
 }
 
+bool runs_only_user_library(const struct scenario *scenario)
+{
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (!scenario->nodes[id].backend.build)
+            return false;
+    return true;
+}
+
 bool run_check_repeats(struct run *run, uint64_t first_hash, enum verdict first)
 {
     /* Code that has crashed or hung may fail at another point, or may not be called again. */

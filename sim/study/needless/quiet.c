@@ -11,14 +11,9 @@
 #include "sim/study/batch/batch.h"
 #include "sim/study/needless/fault_effect.h"
 
-static void remove_json_key(cJSON *object, const char *name)
-{
-    cJSON_DeleteItemFromObjectCaseSensitive(object, name);
-}
-
 static void set_json_key(cJSON *object, const char *name, cJSON *value)
 {
-    remove_json_key(object, name);
+    cJSON_DeleteItemFromObjectCaseSensitive(object, name);
     cJSON_AddItemToObject(object, name, value);
 }
 
@@ -33,7 +28,7 @@ static void remove_start_and_end_times(const struct scenario *scenario, cJSON *o
         const cJSON *value = json_member(object, names[i]);
         if (cJSON_IsString(value) && duration_parse(value->valuestring, &ns) &&
             !scenario_node(scenario, value->valuestring))
-            remove_json_key(object, names[i]);
+            cJSON_DeleteItemFromObjectCaseSensitive(object, names[i]);
     }
     for (cJSON *child = object->child; child; child = child->next)
         if (cJSON_IsObject(child))
@@ -151,9 +146,9 @@ static void remove_all_but_everyday_faults(const struct scenario *scenario, bool
         remove_start_and_end_times(scenario, tree);
         if (fault->chaos)
             continue;
-        remove_json_key(tree, "at");
-        remove_json_key(tree, "for");
-        remove_json_key(tree, "after");
+        cJSON_DeleteItemFromObjectCaseSensitive(tree, "at");
+        cJSON_DeleteItemFromObjectCaseSensitive(tree, "for");
+        cJSON_DeleteItemFromObjectCaseSensitive(tree, "after");
         set_json_key(tree, "when", cJSON_Parse("{\"record\": \"serving\"}"));
         set_json_key(tree, "optional", cJSON_CreateTrue());
     }
@@ -246,8 +241,8 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
     struct error error;
     remove_keys_with_role(json.root, KEY_STOP | KEYS_JUDGING);
     if (!topics) {
-        remove_json_key(json.root, "topics");
-        remove_json_key(json.root, "elector");
+        cJSON_DeleteItemFromObjectCaseSensitive(json.root, "topics");
+        cJSON_DeleteItemFromObjectCaseSensitive(json.root, "elector");
     }
     remove_all_but_everyday_faults(scenario, plan->standing, json.root);
     adapt_clients_for_long_run(scenario, topics, json.root);
