@@ -3,10 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
+#include "raft/minmax.h"
 
 static void add_change(struct raft_log *log, uint64_t index)
 {
@@ -41,7 +38,7 @@ void log_load(struct raft_log *log, const struct raft_durable *durable)
 {
     must(durable->first >= 1);
     uint64_t last = durable->first - 1 + durable->count, own = durable->first + durable->shared;
-    uint64_t same = least(least(durable->unchanged, log->last), last);
+    uint64_t same = min_u64(min_u64(durable->unchanged, log->last), last);
     if (durable->first != log->first || same < durable->first)
         log_restore(log, durable->first - 1, durable->previous_term);
     else
@@ -87,7 +84,7 @@ static void drop_copies(struct raft_log *log, uint64_t index)
 void log_share(struct raft_log *log, struct raft_ledger *ledger, uint64_t index)
 {
     uint64_t next = log->first + log->shared;
-    for (index = least(index, least(log->last, ledger->last)); next <= index; next++) {
+    for (index = min_u64(index, min_u64(log->last, ledger->last)); next <= index; next++) {
         struct raft_entry own = *log_tail(log, next), other = ledger_entry(ledger, next);
         if (own.term != other.term || own.id != other.id)
             break;
@@ -103,7 +100,7 @@ void log_cut(struct raft_log *log, uint64_t from)
     if (from > log->last)
         return;
     log->last = from - 1;
-    log->shared = least(log->shared, from - log->first);
+    log->shared = min_u64(log->shared, from - log->first);
     forget_changes(log);
 }
 
@@ -121,7 +118,7 @@ void log_compact(struct raft_log *log, uint64_t index)
     must(index >= log->first && index <= log->last);
     log->previous_term = log_term(log, index);
     drop_copies(log, index);
-    log->shared -= least(log->shared, index + 1 - log->first);
+    log->shared -= min_u64(log->shared, index + 1 - log->first);
     log->first = index + 1;
     for (size_t i = 0; i < log->change_count; i++)
         if (log->changes[i] > index)

@@ -1,18 +1,9 @@
 #include "raft/progress.h"
 
+#include "raft/minmax.h"
 #include "raft/must.h"
 
 #include <stdlib.h>
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-static uint64_t greatest(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 
 static uint64_t *slot(const struct inflight *inflight, uint32_t n)
 {
@@ -79,8 +70,8 @@ void progress_probe(struct peer *peer)
 {
     uint64_t from = peer->state == PROGRESS_SNAPSHOT ? peer->pending_snapshot : 0;
     enter(peer, PROGRESS_PROBE);
-    peer->next = greatest(peer->match, from) + 1;
-    peer->sent_commit = least(peer->sent_commit, peer->next - 1);
+    peer->next = max_u64(peer->match, from) + 1;
+    peer->sent_commit = min_u64(peer->sent_commit, peer->next - 1);
 }
 
 void progress_replicate(struct peer *peer)
@@ -114,7 +105,7 @@ bool progress_matched(struct peer *peer, uint64_t index)
     if (index <= peer->match)
         return false;
     peer->match = index;
-    peer->next = greatest(peer->next, index + 1);
+    peer->next = max_u64(peer->next, index + 1);
     peer->paused = false;
     return true;
 }
@@ -128,10 +119,10 @@ bool progress_rejected(struct peer *peer, uint64_t rejected, uint64_t hint)
     } else {
         if (peer->next - 1 != rejected)
             return false;
-        peer->next = greatest(least(rejected, hint + 1), peer->match + 1);
+        peer->next = max_u64(min_u64(rejected, hint + 1), peer->match + 1);
         peer->paused = false;
     }
     must(peer->next > peer->match);
-    peer->sent_commit = least(peer->sent_commit, peer->next - 1);
+    peer->sent_commit = min_u64(peer->sent_commit, peer->next - 1);
     return true;
 }

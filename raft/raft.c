@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "raft/chance.h"
+#include "raft/minmax.h"
 
 uint32_t raft_set_count(const struct raft_set *set)
 {
@@ -127,11 +128,6 @@ uint64_t raft_stale_log_wait(const struct raft_options *options)
     return options->stale_log_waits ? 2 * (low + span) : 0;
 }
 
-static uint64_t greater(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 /* Rounds up, so that a timeout lasts at least one tick. */
 static struct raft_range to_units(const struct raft_options *options, struct raft_range ns)
 {
@@ -144,7 +140,7 @@ struct raft_range raft_vote_timeout(const struct raft_options *options, bool ret
     struct raft_range range = to_units(options, options->vote_timeout_ns);
     uint64_t pre_vote = options->candidate_max ? options->candidate_min : options->election_min;
     if (retry && range.max)
-        range.max = greater(range.max, range.min + pre_vote);
+        range.max = max_u64(range.max, range.min + pre_vote);
     return range;
 }
 
@@ -156,7 +152,7 @@ struct raft_range raft_newer_log_timeout(const struct raft_options *options)
 uint64_t raft_longest_timeout(const struct raft_options *options)
 {
     uint64_t low, span = raft_candidate_span(options, UINT32_MAX, &low);
-    uint64_t wait = greater(raft_longest_wait(options), raft_newer_log_timeout(options).max);
-    uint64_t retry = greater(low + span, raft_vote_timeout(options, true).max);
-    return greater(wait, retry + raft_stale_log_wait(options)) + options->grain / 2;
+    uint64_t wait = max_u64(raft_longest_wait(options), raft_newer_log_timeout(options).max);
+    uint64_t retry = max_u64(low + span, raft_vote_timeout(options, true).max);
+    return max_u64(wait, retry + raft_stale_log_wait(options)) + options->grain / 2;
 }

@@ -6,6 +6,7 @@
 
 #include "raft/chance.h"
 #include "raft/defaults.h"
+#include "raft/minmax.h"
 #include "raft/room.h"
 
 void controller_add(struct draft *draft, struct metadata_change change)
@@ -283,20 +284,15 @@ static void obey(struct controller *controller)
     }
 }
 
-static uint64_t earlier(uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
-
 static uint64_t deadline(const struct controller *controller)
 {
     if (!controller->active)
         return CONTROLLER_NEVER;
     if (controller->stuck)
         return controller->outstanding ? CONTROLLER_NEVER : controller->retry_due_ns;
-    uint64_t due_ns = earlier(controller_fence_due(controller),
-                              earlier(controller->prefer_due_ns, controller->unclean_due_ns));
-    return controller->unassigned ? earlier(due_ns, controller->new_due_ns) : due_ns;
+    uint64_t due_ns = min_u64(controller_fence_due(controller),
+                              min_u64(controller->prefer_due_ns, controller->unclean_due_ns));
+    return controller->unassigned ? min_u64(due_ns, controller->new_due_ns) : due_ns;
 }
 
 static void step(void *self, const struct elector_input *input, struct elector_output *output)

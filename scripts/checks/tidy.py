@@ -15,8 +15,8 @@ import tiers
 # A file may include its own layer and earlier ones. A layer is a folder without its subfolders, or
 # files of a folder.
 LAYERS = """
-    raft/defaults.* raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
-    raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
+    raft/defaults.* raft/must.* raft/minmax.* raft/room.* raft/varint.* raft/chance.* raft/raft.*
+    raft/membership.* raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
     sim/base sim/ownership sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends
     sim/scenario/systems sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
@@ -47,7 +47,7 @@ TABLES = {
     "sim/cli/commands.def": "sim/cli/commands",
 }
 BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledger.h raft/log.h
-    raft/defaults.* raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
+    raft/defaults.* raft/minmax.h raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
 PRODUCT = "raft/* sim/*"
 # The one file with a mutable global; it says why.
 STRING_ALLOCATOR = "sim/base/str.c"
@@ -284,7 +284,7 @@ def includes(path, text, graph, found):
             graph.setdefault(module(path), set()).add(module(target))
         if path.startswith("raft/") and not target.startswith("raft/"):
             found.append(f"{path}: raft/ knows nothing of {target}")
-        if path.startswith("raft/electors/") and not re.match(r"raft/(electors/|defaults\.|must\.|room\.|chance\.)", target):
+        if path.startswith("raft/electors/") and not re.match(r"raft/(electors/|(chance|defaults|minmax|must|room)\.)", target):
             found.append(f"{path}: partition electors know nothing of the Raft core ({target})")
         if path.startswith("sim/") and target.startswith("raft/") and not matches(BOUNDARY, target):
             found.append(f"{path}: {target} is private to raft/")

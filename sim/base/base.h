@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "raft/minmax.h"
 #include "raft/must.h"
 
 /* Of the program: stands in stores and reports. */
@@ -19,16 +20,6 @@
 #define NS_MAX (UINT64_C(1) << 62)
 
 #define countof(array) (sizeof(array) / sizeof *(array))
-
-static inline uint64_t min_u64(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-static inline uint64_t max_u64(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 
 /* Why a person's request was refused: one sentence, made where it was found. */
 struct error {
