@@ -21,7 +21,6 @@ bool elector_hello_parse(struct elector_hello *hello, const struct answer_line *
 /* The context for parsing one answer of the elector program, and where to store the results. */
 struct elector_answer {
     const struct elector_config *config;
-    const struct elector_input *input;
     struct elector_output *output; /* receives the commands; empty if the answer is invalid */
     uint64_t *wake_ns;             /* changes only if the answer has "wake" */
     struct text *log;              /* receives the answer's log lines */

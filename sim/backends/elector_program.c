@@ -281,8 +281,7 @@ static bool call_elector(struct node *node, const struct elector_input *input,
     request_add_number(request, ",\"now\":", input->now_ns);
     add_input_fields(request, node, input);
     request_add(request, "}");
-    const struct elector_answer answer = {&node->config, input, output, &node->wake_ns,
-                                          &program->log};
+    const struct elector_answer answer = {&node->config, output, &node->wake_ns, &program->log};
     return check_for_endless_loop(node, input) && ask_program_with_timeout(program) &&
            explain_if_unparsed(program,
                                elector_answer_parse(&answer, &program->line, &program->error));

@@ -12,7 +12,8 @@ void cluster_change_members(struct cluster_state *cluster, const struct raft_mem
     cluster->members = *members;
 }
 
-const struct raft_members *members_at_time(const struct cluster_state *cluster, uint64_t at_ns)
+static const struct raft_members *members_at_time(const struct cluster_state *cluster,
+                                                  uint64_t at_ns)
 {
     const struct raft_members *members = &cluster->members;
     for (size_t i = cluster->past_member_count;

@@ -9,7 +9,6 @@
 /* For the world: replaces cluster->members from now on, and keeps the previous ones. */
 void cluster_change_members(struct cluster_state *cluster, const struct raft_members *members);
 
-const struct raft_members *members_at_time(const struct cluster_state *cluster, uint64_t at_ns);
 /* Returns the nodes that had a vote at some time in the interval. */
 struct raft_set voters_during(const struct cluster_state *cluster, struct interval time);
 

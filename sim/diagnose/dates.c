@@ -33,7 +33,9 @@ bool spans_days(const struct logs *logs)
     return span.low_ns / DAY_NS < span.high_ns / DAY_NS;
 }
 
-const char *date_text(struct time_range at)
+/* Returns the date of `at`, such as "2026-03-04". A time just before midnight may be printed as
+ * 00:00:00 after rounding; the date is then that of the next day. */
+static const char *date_text(struct time_range at)
 {
     bool may_round_up = strncmp(clock_text(at), "00:00:00", 8) == 0;
     struct date day = date_of(at.low_ns + (at.high_ns - at.low_ns) / 2 + may_round_up * NS_PER_S);

@@ -5,9 +5,6 @@
 #include "sim/diagnose/parts.h"
 
 bool spans_days(const struct logs *logs);
-/* Returns the date of `at`, such as "2026-03-04". A time just before midnight may be printed as
- * 00:00:00 after rounding; the date is then that of the next day. */
-const char *date_text(struct time_range at);
 /* Returns the time of day, preceded by the date if the logs span several days. */
 const char *time_text(const struct logs *logs, struct time_range at);
 /* Returns the time in ISO 8601, such as "2026-12-17T20:24:07.076Z". */

@@ -177,7 +177,9 @@ static bool is_needle_at(const struct needle *needle, const char *at, const char
     return (size_t)(end - at) >= needle->size && memcmp(at, needle->begin, needle->size) == 0;
 }
 
-const char *matcher_next_candidate(const struct matcher *matcher, const char *at, const char *end)
+/* Returns the first position from `at` on where a pattern may match, or NULL. */
+static const char *matcher_next_candidate(const struct matcher *matcher, const char *at,
+                                          const char *end)
 {
     while (end - at >= HEAD) {
         uint8_t shift = matcher->shift[byte_pair_at(at + HEAD - 2)];

@@ -38,9 +38,6 @@ struct matcher *matcher_new(void);
 struct matcher *matcher_new_for_live_run(const struct log_format *format);
 void matcher_free(struct matcher *matcher);
 
-/* Returns the first position from `at` on where a pattern may match, or NULL. */
-const char *matcher_next_candidate(const struct matcher *matcher, const char *at, const char *end);
-
 /* matcher_read finds the first position from `*at` on where a pattern matches, calls `take` for
  * each match there, and returns their number. If `only` is set, other formats are ignored. */
 struct matched {

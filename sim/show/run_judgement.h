@@ -14,11 +14,7 @@ const char *run_reason_without_objectives(const struct run *run);
 bool run_verdict_has_figure_of(const struct run *run, enum harm_id id);
 /* Returns what such a harm adds to its figure, which is "" unless the cluster did not recover. */
 const char *harm_without_figure(enum harm_id id);
-/* The same for one run, which also knows the fault that was not survived. */
-const char *run_harm_without_figure(const struct run *run, enum harm_id id);
-/* Describes a harm of the run, without what the judgement's reason says. That may leave "". */
-const char *run_further_harm_text(const struct run *run, enum harm_id id);
-/* Describes all harms in that way, the most serious first. */
+/* Describes the run's harms without what the judgement's reason says, the most serious first. */
 struct findings run_further_harms(const struct run *run);
 /* Returns a summary such as "safe, live, 4 of 4 checks passed". */
 const char *run_checks_text(const struct run *run);

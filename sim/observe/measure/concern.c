@@ -78,7 +78,8 @@ struct raft_set nodes_behind_wait(const struct measures *measures, const struct 
     return nodes;
 }
 
-bool is_fault_of_nodes(const struct deed *fault)
+/* Returns true if the fault hits nodes, and not the links between them. */
+static bool is_fault_of_nodes(const struct deed *fault)
 {
     return set_empty(&fault->from) && !action_does(fault->action, EFFECT(PARTITIONS));
 }

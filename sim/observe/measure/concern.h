@@ -18,8 +18,6 @@ struct raft_set nodes_asked_in_wait(const struct measures *measures,
 /* Returns those nodes, the voters, and the nodes beside which the waiting clients are placed. */
 struct raft_set nodes_behind_wait(const struct measures *measures, const struct service_wait *wait);
 
-/* Returns true if the fault hits nodes, and not the links between them. */
-bool is_fault_of_nodes(const struct deed *fault);
 /* Like fault_next, but skips the faults that do not concern these nodes. */
 const struct deed *fault_next_among(const struct cluster_state *cluster,
                                     const struct fault_query *query, const struct raft_set *nodes,

@@ -26,8 +26,9 @@ static bool ended_together(const struct partition_episode *a, const struct parti
                                       a->end_ns <= a->published_ns && b->end_ns <= b->published_ns);
 }
 
-bool partition_outage_includes(const struct partition_outage *outage,
-                               const struct partition_episode *failover)
+/* Returns true if this partition failover is one of those that were merged into the outage. */
+static bool partition_outage_includes(const struct partition_outage *outage,
+                                      const struct partition_episode *failover)
 {
     /* The partition must have lost the same broker at the same instant, for the same cause.
      * Failovers with and without downtime are never part of the same outage. */

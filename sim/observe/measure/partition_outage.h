@@ -41,8 +41,4 @@ uint64_t partition_writes_went_on_ns(const struct measures *measures,
 bool partition_episode_is_write_stall(const struct measures *measures,
                                       const struct partition_episode *episode);
 
-/* Returns true if this partition failover is one of those that were merged into the outage. */
-bool partition_outage_includes(const struct partition_outage *outage,
-                               const struct partition_episode *failover);
-
 #endif

@@ -32,8 +32,9 @@ const char *sweep_failure_words(uint32_t verdict)
     return words[verdict];
 }
 
-const struct expectation *sweep_group_check(const struct sweep *sweep,
-                                            const struct failure_group *group)
+/* Returns the check that the runs of a group failed, or NULL. */
+static const struct expectation *sweep_group_check(const struct sweep *sweep,
+                                                   const struct failure_group *group)
 {
     return group->verdict == VERDICT_EXPECTATION ? expectation_find(sweep->scenario, group->detail)
                                                  : NULL;

@@ -74,9 +74,6 @@ struct sweep_grounds {
 struct sweep_grounds sweep_grounds(const struct sweep *sweep);
 /* Finds a run that shows what decided the verdict. Returns false if no run can be shown. */
 bool sweep_deciding_seed(const struct sweep *sweep, uint64_t *seed);
-/* Returns the check that the runs of a group failed, or NULL. */
-const struct expectation *sweep_group_check(const struct sweep *sweep,
-                                            const struct failure_group *group);
 /* Names the failure that the runs of a group share, such as "liveness was violated". */
 const char *sweep_group_failure(const struct sweep *sweep, const struct failure_group *group);
 struct judgement sweep_judgement(const struct sweep_report *report);
@@ -95,8 +92,6 @@ void sweep_main_table(const struct sweep *sweep, struct doc *doc);
  * intervals, and the phases that never took any time. */
 void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
                         bool brief, struct doc *doc);
-/* What operators of partitions watch, one value a run, unless it was 0 in all runs. */
-void sweep_watched_table(const struct sweep *sweep, struct doc *doc);
 /* A cell with the estimate, and its interval if it has one. */
 struct grid_cell sweep_grid_cell(struct estimate estimate, const struct doc *doc);
 /* The summary of a phase ("detect_ms") of a group of episodes; NULL: there is none. */

@@ -248,7 +248,8 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
 }
 
 /* In text the wider titles take the place of the first column. */
-void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
+/* What operators of partitions watch, one value a run, unless it was 0 in all runs. */
+static void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
 {
     static const struct group_row rows[] = {
         {"longest outage", "partition.longest_outage_ms"},
