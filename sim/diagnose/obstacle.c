@@ -1,6 +1,5 @@
 /* Finds and describes the obstacle: the problem that keeps a cluster from electing a leader, or a
  * member from taking part. */
-#include <string.h>
 
 #include "sim/diagnose/infer/needs.h"
 #include "sim/diagnose/parts.h"

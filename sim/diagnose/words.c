@@ -1,5 +1,4 @@
 /* Writes the sentences of a diagnosis, and formats the times and log lines in them. */
-#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 

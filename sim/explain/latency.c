@@ -1,6 +1,5 @@
 /* Explains a failed latency check with the leader's round-trip times to the clients and to a
  * quorum. */
-#include <string.h>
 
 #include "sim/cluster/world/client.h"
 #include "sim/explain/cause.h"

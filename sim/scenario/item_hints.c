@@ -1,6 +1,5 @@
 #include "sim/scenario/item_hints.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/hint.h"

@@ -1,6 +1,5 @@
 /* Names the remedy for each kind of fault, and proposes to remove standing conditions: slow disks,
  * CPUs and links, and clocks that drift. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"

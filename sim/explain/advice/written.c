@@ -1,5 +1,4 @@
 /* Finds the settings that a scenario contains, wherever they are, and changes or undoes them. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"

@@ -1,5 +1,4 @@
 /* Revises the verdict on a change according to both scenarios' objectives. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/json.h"

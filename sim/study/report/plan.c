@@ -1,5 +1,4 @@
 /* A plan as its settings, each as --set takes it, and how two plans differ. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/json.h"
