@@ -77,15 +77,18 @@ expect "an operator's unclean request counts as unclean only if the ISR is passe
     scenarios/elector/elector-operator-prefers-lagging-replica.json --elector $example --set 'expect={"partition.unclean": "== 0"}'
 expect "no elector has to replace a leader whose disk hangs" 0 "$program" test --preset kraft --only hung-disk --runs 2 --elector $example
 
-for elector in elector:highest-id stream:highest-id elector:balanced stream:balanced {elector,stream}:{last-replica,lowest-id}; do
-    expect "the suite passes $elector, which chooses other leaders" 0 "$program" test scenarios/elector \
+suite=(scenarios/elector)
+beyond_sample || suite=(scenarios/elector/elector-{late-isr-request,fenced-broker-asked-into-isr,controller-returns}.json)
+for elector in stream:highest-id elector:highest-id {elector,stream}:{balanced,last-replica,lowest-id}; do
+    expect "the suite passes $elector, which chooses other leaders" 0 "$program" test "${suite[@]}" \
         --runs "$(few_or_all 1 8)" --elector "$(write_elector_with_policy "${elector%:*}" "${elector#*:}")"
-    [ "$elector" != stream:highest-id ] || beyond_sample || break
+    [ "$elector" != elector:highest-id ] || beyond_sample || break
 done
 
 # ---- brokers without sessions ----
 
 for mode in stream produce; do
+    [ $mode = stream ] || beyond_sample || break
     expect "the $mode example passes the suite" 0 "$program" test --quick --elector examples/own-elector/$mode.py
     tells "  which lists what it skips" "elector-operator-forces-election" "has no broker sessions"
 done

@@ -80,6 +80,7 @@ second_write_takes() # least and most ms, flags
 }
 small() { echo "clients=[{\"propose\": {\"every\": \"$1\", \"from\": \"19.9s\", \"until\": \"39.95s\"}}]"; }
 holds "a large write on an idle connection begins with slow start again" second_write_takes 700 750
+beyond_sample || exit 0
 holds "  also after small writes with long pauses" second_write_takes 700 750 --set "$(small 2s)"
 holds "  but not after frequent ones" second_write_takes 100 300 --set "$(small 100ms)"
 holds "  and a pause of one retransmission timeout only halves the window" \

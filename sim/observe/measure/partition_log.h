@@ -72,7 +72,6 @@ uint64_t partition_logs_stranded(const struct partition_logs *logs,
 
 /* Returns how many there are. */
 size_t measures_records_lost(const struct measures *measures, const struct records_lost **losses);
-uint64_t measures_records_lost_in(const struct measures *measures, uint32_t partition);
 /* Counts lost records that were found in the files of real servers. */
 void measures_add_records_lost(struct measures *measures, uint64_t count);
 
