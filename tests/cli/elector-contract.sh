@@ -8,7 +8,7 @@ example=examples/own-elector/elector.py
 # Arguments: bug name, rule, scenario name, text expected in the first 14 lines of the failure, flags.
 check_bug_breaks_rule()
 {
-    every_nth_row 5 || return 0
+    every_nth_row 6 || return 0
     expect "the mistake $1 is caught" 3 "$program" test "scenarios/elector/elector-$3.json" --runs "$(few_or_all 1 4)" \
         --elector "$(write_buggy_elector "$1")" "${@:5}"
     head -n 14 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
@@ -65,24 +65,28 @@ fi
 # Writes an edited copy of the example elector and prints its path. Fails if the edit changes nothing.
 # Arguments: name, sed script.
 write_elector_variant() { sed "$2" $example >"$folder/$1.py" && ! cmp -s $example "$folder/$1.py" && chmod +x "$folder/$1.py" && echo "$folder/$1.py"; }
-expect "a new leader epoch with every change is no election" 0 "$program" test scenarios/elector/elector-{calm,follower-cannot-fetch}.json \
+! beyond_sample || expect "a new leader epoch with every change is no election" 0 "$program" test scenarios/elector/elector-{calm,follower-cannot-fetch}.json \
     --runs 2 --elector "$(write_elector_variant bump 's/not old or leader != old\["leader"\]/True/')"
-expect "any member of the ISR may be elected" 0 "$program" test swarm --runs 8 --elector "$(write_elector_variant last 's/next(iter(isr), 0)/max(isr, default=0)/')"
+! beyond_sample || expect "any member of the ISR may be elected" 0 "$program" test swarm --runs 8 --elector "$(write_elector_variant last 's/next(iter(isr), 0)/max(isr, default=0)/')"
 retry='s/^        elif kind == "dropped":/&\n            self.commands = [{"do": "change"}] * 5/'
-expect "several commands may be proposed again as soon as they are dropped" 0 "$program" run \
+! beyond_sample || expect "several commands may be proposed again as soon as they are dropped" 0 "$program" run \
     scenarios/elector/elector-broker-stays-down.json --elector "$(write_elector_variant retry "$retry")" --set 'timeline=[
     {"at": "10s", "do": "crash", "node": "b1"}, {"at": "11s", "do": "drop", "kinds": ["timeout_now"]}]' \
     --set 'chaos=[{"every": "300ms", "from": "11s", "until": "16s", "do": "transfer", "to": "follower"}]'
 expect "an operator's unclean request counts as unclean only if the ISR is passed over" 0 "$program" run \
     scenarios/elector/elector-operator-prefers-lagging-replica.json --elector $example --set 'expect={"partition.unclean": "== 0"}'
-expect "no elector has to replace a leader whose disk hangs" 0 "$program" test --preset kraft --only hung-disk --runs 2 --elector $example
+! beyond_sample || expect "no elector has to replace a leader whose disk hangs" 0 "$program" test --preset kraft --only hung-disk --runs 2 --elector $example
 
-suite=(scenarios/elector)
-beyond_sample || suite=(scenarios/elector/elector-{late-isr-request,fenced-broker-asked-into-isr,controller-returns}.json)
+suite=scenarios/elector
+if ! beyond_sample; then
+    mkdir "$folder/aimed"
+    cp $suite/elector-{late-isr-request,fenced-broker-asked-into-isr,controller-returns}.json "$folder/aimed"
+    suite=$folder/aimed
+fi
 for elector in stream:highest-id elector:highest-id {elector,stream}:{balanced,last-replica,lowest-id}; do
-    expect "the suite passes $elector, which chooses other leaders" 0 "$program" test "${suite[@]}" \
+    expect "the suite passes $elector, which chooses other leaders" 0 "$program" test "$suite" \
         --runs "$(few_or_all 1 8)" --elector "$(write_elector_with_policy "${elector%:*}" "${elector#*:}")"
-    [ "$elector" != elector:highest-id ] || beyond_sample || break
+    beyond_sample || break
 done
 
 # ---- brokers without sessions ----
@@ -94,11 +98,11 @@ for mode in stream produce; do
 done
 expect "run refuses a scenario that needs sessions" 2 "$program" run elector-broker-stops --elector examples/own-elector/stream.py
 holds "  and says how to run it anyway" complained "elector.needs=nothing"
-expect "--accept adds to the rules that random schedules accept" 0 "$program" test swarm --runs 3 \
+! beyond_sample || expect "--accept adds to the rules that random schedules accept" 0 "$program" test swarm --runs 3 \
     --elector examples/own-elector/stream.py --accept leader-stays
 expect "without heartbeats, a dead controller's partitions still need a leader" 4 "$program" run \
     scenarios/elector/elector-brokers-are-controllers.json --elector "$(write_buggy_elector produce-elects-once)"
-expect "a reordered replication stream loses no records" 0 "$program" run scenarios/elector/elector-broker-stays-down.json \
+! beyond_sample || expect "a reordered replication stream loses no records" 0 "$program" run scenarios/elector/elector-broker-stays-down.json \
     --elector examples/own-elector/stream.py --set 'clients[0].produce.every=5ms' --set 'clients[0].produce.until=5s' \
     --set 'network.latency={"uniform": ["1ms", "40ms"]}'
 

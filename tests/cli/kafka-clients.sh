@@ -74,6 +74,7 @@ hang='{"at": "50s", "do": "pause", "node": "partition-leader:t/0"}'
 returned='{"at": "10s", "for": "25s", "do": "crash", "node": "n1"}'
 two=(--set cluster.nodes=3 --set 'topics[0].replication_factor=2' --set duration=120s)
 for seed in 1 2 3; do
+    every_nth_row 3 || continue
     holds "a hung leader costs one request timeout (seed $seed)" stalls_for 30 32 "$hang" "${two[@]}" --seed $seed
     holds "  but two if the producer knows no other broker, and asks it again as a bootstrap server" \
         stalls_for 60 62 "$returned, $hang" "${two[@]}" --seed $seed

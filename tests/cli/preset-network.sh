@@ -10,6 +10,7 @@ runs_over() # transport, flags
     "$program" run "$folder/idle.json" --format json "${@:2}" | jq -e --arg wanted "$1" '.network.transport == $wanted'
 }
 for preset in $("$program" list presets --format json | jq -r '.[].name | select(. != "paper")'); do
+    every_nth_row 5 || continue
     holds "$preset runs over TCP" runs_over tcp --set "cluster.raft.preset=$preset"
 done
 holds "the paper's Raft exchanges messages" runs_over messages --set cluster.raft.preset=paper
