@@ -138,8 +138,9 @@ expect "the text of saving again" 0 "$program" baseline save "$folder/wait.json"
 tells "  has the wait and the failed requests" "client.wait_ms p50:" client.failed_share
 expect "saving the same results" 0 "$program" baseline save "$folder/wait.json" --jobs 1
 tells "  says so" "no figure or harm changed"
-save "$spelled" --runs 2 --set 'objectives={"request.latency_ms.p99": "<= 20s"}' >"$folder/out"
-holds "a baseline shows the metric of an objective" jq -e '.results["request.latency_ms"].p99 > 0' "${spelled%.json}.baseline"
+save "$spelled" --runs 2 --set 'objectives={"client.slowest_ms": "<= 20s", "request.latency_ms.p50": "<= 20s"}' >"$folder/out"
+holds "a baseline shows the metric of an objective" jq -e '.results["client.slowest_ms"].p99 > 0 and .results["request.latency_ms"] == null' \
+    "${spelled%.json}.baseline"
 save "$spelled" --runs 2 --metric 'failover[crash].detect_ms' >"$folder/out"
 save "$spelled" --runs 2 --metric 'failover[crash].detect_ms' "${slower[@]}" >"$folder/out"
 holds "a phase is listed only if the user gates it" \

@@ -346,6 +346,8 @@ class ScenarioBuilder:
         for role in ("never_lead", "arbiters"):
             is_possible = not (self.kraft or with_topics or roles["voters"]) and len(self.nodes) >= 3
             roles[role] = [self.chance.choice(self.nodes)] if is_possible and self.flip_coin(0.1) else None
+        roles["delayed"] = roles.pop("arbiters") if self.seed % 2 else None
+        roles.setdefault("arbiters", None)
         return self.random_object("cluster", given | roles)
 
     def random_link_rule(self):

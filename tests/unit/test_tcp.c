@@ -156,6 +156,14 @@ TEST(on_a_short_path_the_window_grows_by_about_half_a_packet_per_round_trip)
     ck_assert_double_eq_tol(window_after_loss(100, 1, 100), 70 + 0.53 * 100, 2);
 }
 
+TEST(after_an_idle_time_slow_start_may_regain_three_quarters_of_the_window)
+{
+    struct tcp tcp = {.window = 400, .threshold = 20};
+    tcp_restart_window(&tcp, tcp_window_after_idle(tcp.window, 500, 200));
+    ck_assert_uint_eq(tcp.window, 100);
+    ck_assert_uint_eq(tcp.threshold, 300);
+}
+
 /* By RFC 9438, the curve climbs 400 packets in 10 s, and 50 in the 5 s next to its plateau. */
 TEST(on_a_long_path_the_window_follows_a_cubic_curve)
 {

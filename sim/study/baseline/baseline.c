@@ -96,5 +96,6 @@ void baseline_ask_to_keep(const struct baseline *baseline, struct runs *runs)
             runs_ask(runs, harm_at(id)->metric);
     const struct expectations *objectives = &runs->sides[0].plan->objectives;
     for (uint32_t i = 0; i < objectives->count && runs->metric_count < KEPT_MAX; i++)
-        runs_ask(runs, objectives->items[i].metric);
+        if (metric_named(objectives->items[i].metric).metric->kind != METRIC_REQUEST)
+            runs_ask(runs, objectives->items[i].metric); /* a file keeps no single requests */
 }
