@@ -28,7 +28,7 @@ fi
 
 # ---- nothing is dropped ----
 
-plan own '{"duration": "9s", "cluster": {"nodes": ["x", "y", "z", "n4"], "voters": 3, "never_lead": ["y"],
+plan own '{"duration": "9s", "cluster": {"nodes": ["x", "y", "z", "n4"], "voters": 3,
   "zones": {"east": ["z", "n4"], "west": ["x", "y"]}, "startup": "2s",
   "raft": {"preset": "etcd-3.6", "election-timeout": 2000}, "overrides": {"x": {"pre_vote": false}, "n4": {"start": "never"}}},
   "network": {"links": [{"from": "x", "to": "zone:east", "rtt": "80ms"}, {"from": "n4", "to": "x", "rtt": "9ms"}]},
@@ -37,15 +37,21 @@ plan own '{"duration": "9s", "cluster": {"nodes": ["x", "y", "z", "n4"], "voters
   "timeline": [{"at": "2s", "do": "add-node", "node": "n4"}], "objectives": {"client.wait_ms": "<= 1ms"}}'
 expect "a zone with most of the scenario's voters fails" 1 faults own --only zone
 tells "  and the output says what ran, and what did not" "zone east fails PASS" "zone west fails FAIL" \
-    "voters: 1+2" "y never leads" "disk sync: 7 ms" "objectives (use --objective)" "spare n4"
+    "voters: 1+2" "disk sync: 7 ms" "objectives (use --objective)" "spare n4"
 holds "  in 80 columns" fits
 expect "a fault's scenario can be printed" 0 generated own zone:west
-holds "  with the scenario's names, zones, roles and overrides" json_has \
-    '.cluster | .zones == {east: ["z"], west: ["x", "y"]} and .never_lead == ["y"] and .overrides == {x: {pre_vote: false}}'
+holds "  with the scenario's names, zones and overrides" json_has \
+    '.cluster | .zones == {east: ["z"], west: ["x", "y"]} and .overrides == {x: {pre_vote: false}}'
 holds "  its settings, links, disks and clocks" json_has '.cluster.startup == "2s" and .cluster.raft.election_ticks == 20 and
     [.network.links[].rtt] == ["80ms"] and .disk.fsync == "7ms" and .clock.x.drift_ppm == 100'
 holds "  and its clients, at the standard rate" json_has \
     '.clients[0].timeout == "3s" and .clients[0].at == "x" and [.clients[] | (.propose // .read).every] == ["100ms", "100ms"]'
+
+plan roles '{"cluster": {"nodes": ["v", "w", "x", "y", "z"], "never_lead": ["y"], "delayed": ["z"], "raft": {"preset": "mongodb"}}}'
+expect "a scenario with roles runs the standard faults" 0 faults roles --only crash
+tells "  and the roles are listed" "y never leads, z is delayed"
+generated roles crash >"$folder/out"
+holds "  and kept in a fault's scenario" json_has '.cluster | .never_lead == ["y"] and .delayed == ["z"]'
 
 "$program" test own.json --standard-faults --only crash --seeds 7..7 --set disk.fsync=90ms --format json >row.json
 replay=$(jq -r '.rows[0].replay' row.json)
