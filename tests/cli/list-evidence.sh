@@ -11,9 +11,10 @@ holds "one that met only libraries is measured on a stand-in" preset_has keeper 
 holds "a preset does not inherit the measurement of the one whose name it extends" preset_has nomad-1.8 \
     '.measured_on_stand_in and (.measured_against | contains("Nomad") | not)'
 holds "the origin of a fork is a stand-in" preset_has cowsql .measured_on_stand_in
-for preset in kubespray openshift-slower pd; do
-    holds "$preset is not measured, because no etcd ran with its timeouts" preset_has $preset 'has("measured_against") | not'
+for preset in kubespray openshift-slower; do
+    holds "$preset is measured on an etcd with its timeouts" preset_has $preset .measured_on_stand_in
 done
+holds "pd is not measured, because no etcd ran with its timeouts" preset_has pd 'has("measured_against") | not'
 holds "one without a measurement has neither field" preset_has logcabin \
     '(has("measured_against") or has("measured_on_stand_in") | not) and (.evidence | contains("only read from source"))'
 holds "each Kafka preset was measured on its own release" json_has 'map(select(.name | startswith("kraft-"))) |
