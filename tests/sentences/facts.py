@@ -116,7 +116,8 @@ class Facts:
     def client_waited(self, outage, until):
         """Returns whether a client sent a request before the outage ended, and had no success from then to `until`."""
         succeeded = {one["call"] for one in self.records["answered"] if one["outcome"] == "ok" and one["at_ns"] < until}
-        waiting = {}  # This has the first request of each kind that a client has sent since its last success.
+        # This has the first request of each kind that a client has sent since its last success.
+        waiting: dict[tuple[int, str], int] = {}
         for one in self.records["called"]:
             if one["call"] in succeeded:
                 waiting.pop((one["client"], one["kind"]), None)
