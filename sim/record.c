@@ -36,6 +36,7 @@ enum record_kind record_find(const char *name)
 static const char *const losses[] = {LOSSES(X)};
 static const char *const stalls[] = {STALLS(X)};
 static const char *const disconnects[] = {DISCONNECTS(X)};
+static const char *const request_results[] = {REQUEST_RESULTS(X)};
 #undef X
 static const char *const coordinator_news[] = {"found", "lost", "wait began", "wait ended"};
 
@@ -58,6 +59,12 @@ static const char *outcome_name(uint8_t outcome)
     return names[outcome];
 }
 
+const char *request_result_name(enum request_result result)
+{
+    must(result < countof(request_results));
+    return request_results[result];
+}
+
 const char *record_detail_name(const struct record *record)
 {
     switch (record_info(record->kind)->detail) {
@@ -69,6 +76,8 @@ const char *record_detail_name(const struct record *record)
         return disconnects[record->detail];
     case DETAIL_COORDINATOR:
         return coordinator_news[record->detail];
+    case DETAIL_RESULT:
+        return request_result_name(record->detail);
     case DETAIL_ROLE:
         return raft_role_name(record->detail);
     case DETAIL_NOTE:

@@ -21,7 +21,7 @@ LAYERS = """
     sim/scenario/systems sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
     sim/live/lab sim/live/member sim/live/member/io sim/live/servers sim/live/driver
-    sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
+    sim/observe/requests sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
     sim/observe/harms sim/observe/harms/rows sim/observe/run sim/observe/pool sim/observe/timeline
     sim/show sim/show/folder sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
     sim/search/schedule sim/search/shrink sim/search/explore

@@ -321,7 +321,8 @@ static cJSON *record_row(size_t index)
                                           [DETAIL_OUTCOME] = "how it ended",
                                           [DETAIL_STALL] = "why it waited",
                                           [DETAIL_DISCONNECT] = "why",
-                                          [DETAIL_COORDINATOR] = "why"};
+                                          [DETAIL_COORDINATOR] = "why",
+                                          [DETAIL_RESULT] = "why"};
     const struct record_info *info = record_info((enum record_kind)index);
     return ROW(info->name, info->help, KEY("peer", if_text(info->peer)),
                KEY("index", if_text(info->index)), KEY("value", if_text(info->value)),

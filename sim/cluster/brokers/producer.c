@@ -112,6 +112,11 @@ static void set_and_trace_record_outcome(struct world *world, uint32_t record,
 {
     struct produced *produced = record_of(world, record);
     produced->outcome = (uint8_t)outcome;
+    if (produced->acks != ACKS_NONE && outcome != PRODUCE_ACKED)
+        world_emit(world, (struct record){.kind = RECORD_REQUEST_FAILED,
+                                          .index = produced->client,
+                                          .value = record,
+                                          .detail = REQUEST_TIMEOUT});
     if (produced->acks != ACKS_NONE)
         world_emit(world,
                    (struct record){.kind = outcome == PRODUCE_ACKED ? RECORD_ACKED

@@ -298,6 +298,13 @@ static void end(struct world *world, uint64_t id, enum call_outcome outcome)
         return;
     bool ok = outcome == CALL_OK;
     call->outcome = (uint8_t)outcome;
+    if (!ok)
+        world_emit(world, (struct record){.kind = RECORD_REQUEST_FAILED,
+                                          .peer = call->to,
+                                          .index = call->client,
+                                          .value = id,
+                                          .detail = outcome == CALL_REFUSED ? REQUEST_REJECTED
+                                                                            : REQUEST_TIMEOUT});
     emit_call(world, RECORD_ANSWERED, id,
               (struct record){
                   .peer = call->node,

@@ -23,6 +23,8 @@ struct requests {
     } * early;
     size_t early_count, early_room;
     bool is_finishing;
+    struct request_watcher watcher;
+    uint64_t counts[REQUEST_RESULT_COUNT];
 };
 
 /* Returns true if any client gets replies to its commands, reads or records. */

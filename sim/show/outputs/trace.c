@@ -89,6 +89,7 @@ static const char *detail_key(enum record_detail detail)
     case DETAIL_STALL:
     case DETAIL_DISCONNECT:
     case DETAIL_COORDINATOR:
+    case DETAIL_RESULT:
         return "why";
     case DETAIL_START:
         return "how";
