@@ -96,14 +96,14 @@ static void add_outcome(struct requests *requests, struct flow_id id, uint64_t s
     uint64_t took_ns = succeeded ? requests->service->cluster->now_ns - sent_ns : NS_MAX;
     add_request(requests, id, sent_ns, took_ns, partition);
     const struct client_flow *client = client_flow_at(requests->service, id);
-    const struct request request = {sent_ns,
-                                    requests->service->cluster->now_ns,
-                                    id.number,
-                                    partition,
-                                    0,
-                                    (uint8_t)id.kind,
-                                    succeeded ? REQUEST_OK : REQUEST_TIMEOUT,
-                                    !client->flow.served || sent_ns < client->first.to_ns};
+    const struct client_request request = {sent_ns,
+                                           requests->service->cluster->now_ns,
+                                           id.number,
+                                           partition,
+                                           0,
+                                           (uint8_t)id.kind,
+                                           succeeded ? REQUEST_OK : REQUEST_TIMEOUT,
+                                           !client->flow.served || sent_ns < client->first.to_ns};
     requests->counts[request.outcome] += !request.is_cold;
     if (requests->watcher.see)
         requests->watcher.see(requests->watcher.state, &request);

@@ -11,7 +11,7 @@
 #define LONG_WAIT_NS NS_PER_S
 
 /* A request that has ended, or was still under way when the run did. */
-struct request {
+struct client_request {
     uint64_t sent_ns, ended_ns;
     uint32_t client;    /* from 1 */
     uint32_t partition; /* for a record, 1 + its partition; otherwise 0 */
@@ -23,16 +23,16 @@ struct request {
 
 /* Is told of each request once, when its outcome is known or the run ends. */
 struct request_watcher {
-    void (*see)(void *state, const struct request *request);
+    void (*see)(void *state, const struct client_request *request);
     void *state;
 };
 
-static inline uint64_t request_latency_ns(const struct request *request)
+static inline uint64_t request_latency_ns(const struct client_request *request)
 {
     return request->ended_ns - request->sent_ns;
 }
 
-static inline bool request_failed(const struct request *request)
+static inline bool request_failed(const struct client_request *request)
 {
     return request->outcome != REQUEST_OK && request->outcome != REQUEST_UNDER_WAY;
 }
