@@ -19,9 +19,7 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
     bool is_subject = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
                       client == timeline->part.client;
     /* The cold start has its own row. */
-    if (!is_subject && wait->first && !wait->open &&
-        belongs_to_cold_start(timeline->explain->run->measures, wait->flow,
-                              (struct interval){wait->from_ns, wait->to_ns}))
+    if (!is_subject && wait->first && !wait->open)
         return;
     timeline_add_event(
         timeline,

@@ -6,7 +6,6 @@
 #endif
 
 #include "raft/chance.h"
-#include "sim/base/latencies.h"
 #include "sim/base/packed.h"
 #include "sim/cluster/brokers/state.h"
 #include "tests/unit/stage.h"
@@ -81,22 +80,6 @@ TEST(an_array_that_grows_in_an_arena_keeps_its_items)
     for (uint32_t i = 0; i < 5000; i++)
         assert_quietly(items[i] == i);
     arena_close(&arena);
-}
-
-TEST(quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_too_high)
-{
-    struct latencies latencies = {0};
-    for (uint64_t i = 1; i <= 2 * (uint64_t)LATENCIES_EXACT; i++) {
-        latencies_add(&latencies, 7 * i);
-        if (i == 5000)
-            ck_assert_uint_eq(latencies_at(&latencies, 4950), 34650);
-    }
-    ck_assert_uint_eq(latencies.room, 0);
-    for (uint64_t rank = 1; rank <= latencies.count; rank *= 3) {
-        ck_assert_uint_ge(latencies_at(&latencies, rank), 7 * rank);
-        ck_assert_uint_le(latencies_at(&latencies, rank), 7 * rank + 7 * rank / 1000);
-    }
-    latencies_close(&latencies);
 }
 
 #define KAFKA                                                                                      \

@@ -6,8 +6,8 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/live/servers/possible.h"
-#include "sim/observe/measure/longest_wait.h"
 #include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/service.h"
 #include "sim/observe/metrics/waits.h"
 
 /* ---- the samples of a run ---- */
@@ -97,14 +97,11 @@ static bool has_requests(const struct run *run)
     return run->scenario->client_count > 0 && measures_service(run->measures)->any[FLOW_COMMANDS];
 }
 
-/* Returns the longest wait of any client after the first election. The wait for the first leader is
- * excluded: it always differs from the simulation, and could hide a real difference in a shorter
- * wait. */
+/* Returns client.outage_ms. It leaves out the cold start, which always differs from the simulation,
+ * and could hide a real difference in a shorter wait. */
 static struct interval longest_wait_after_startup(const struct run *run)
 {
-    const struct episode *start;
-    measures_episodes(run->measures, &start);
-    return clients_longest_wait(run->measures, start->outcome == OUTCOME_OPEN ? 0 : start->end_ns);
+    return longest_wait_part(measures_service(run->measures), FLOW_COMMANDS, 0).time;
 }
 
 static void add_longest_wait_sample(const struct sample_source *source)
@@ -113,19 +110,14 @@ static void add_longest_wait_sample(const struct sample_source *source)
         add_duration_sample(source, longest_wait_after_startup(source->run));
 }
 
-/* Adds a sample: the longest wait of any client before the first fault. If the run's longest wait
- * ended before any fault, that wait is the sample. Otherwise the sample comes from `calm_ns`, which
- * skips each client's first wait, because that wait includes connecting. */
+/* Adds a sample: the longest wait of any client before the first fault. */
 static void add_wait_before_faults_sample(const struct sample_source *source)
 {
     const struct run *run = source->run;
     if (!has_requests(run))
         return;
-    struct interval judged = longest_wait_after_startup(run);
-    bool calm =
-        !fault_find(run->cluster, (struct fault_query){.during = timespan_until(judged.to_ns)});
-    uint64_t wait_ns = calm ? judged.to_ns - judged.from_ns
-                            : measures_service(run->measures)->calm_ns[FLOW_COMMANDS];
+    uint64_t wait_ns = min_u64(interval_length_ns(longest_wait_after_startup(run)),
+                               measures_service(run->measures)->calm_ns);
     if (wait_ns)
         add_sample(source, value_ms(wait_ns).number, 0);
 }

@@ -128,7 +128,8 @@ uint32_t harms_allowed_by(uint32_t named)
     /* An outage that may last for ever may also end, for example in the extra time. */
     if (named & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)))
         named |= HARM_BIT(long_outage);
-    if (harms_have(named, HARM_clients_unserved))
+    /* Clients are not served without a leader. */
+    if (named & (HARM_BIT(clients_unserved) | HARM_BIT(long_outage)))
         named |= HARM_BIT(client_outage);
     return named | (harms_implied(named) & OUTAGE_DETAILS);
 }

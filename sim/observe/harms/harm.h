@@ -59,7 +59,8 @@ struct harm_sign {
     /* The remaining fields apply only to HARM_STATE. */
     /* A condition shorter than this, such as a request in flight, is ignored. */
     uint64_t ordinary_ns;
-    bool permanent; /* the cluster cannot end it by itself */
+    bool permanent;   /* the cluster cannot end it by itself */
+    bool needs_limit; /* it is no harm within limit_ns, however long the run has waited for it */
 };
 
 static inline bool harm_is_present(const struct harm_sign *sign)

@@ -79,7 +79,8 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
         return NS_MAX;
     const struct unread_record last = *found;
     uint32_t producer = produced_at(cluster->brokers, number)->client;
-    uint64_t oldest_ns = last.produced_ns;
+    uint64_t oldest_ns = number > lag->highest_received ? last.produced_ns : NS_MAX;
+    uint32_t highest = number;
     size_t kept = first_position_after_record(lag, last.reach);
     for (size_t i = kept; i-- > lag->first;) {
         const struct unread_record *record = &lag->items[i];
@@ -90,11 +91,14 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
                           ? record->end <= last.end
                           : record->number <= number &&
                                 produced_at(cluster->brokers, record->number)->client == producer;
-        if (!passed)
+        if (!passed) {
             lag->items[--kept] = *record;
-        else if (stored)
+        } else if (stored && record->number > lag->highest_received) {
             oldest_ns = min_u64(oldest_ns, record->produced_ns);
+            highest = (uint32_t)max_u64(highest, record->number);
+        }
     }
+    lag->highest_received = (uint32_t)max_u64(lag->highest_received, highest);
     lag->first = kept;
     return oldest_ns;
 }
@@ -102,7 +106,7 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
 uint64_t oldest_stored_produce_time_ns(const struct consumer_lag *lag,
                                        const struct cluster_state *cluster)
 {
-    for (size_t i = lag->first; i < lag->end; i++)
+    for (size_t i = first_position_after_record(lag, lag->highest_received); i < lag->end; i++)
         if (lag->items[i].produced_ns != NS_MAX && is_stored(lag, cluster, &lag->items[i]))
             return lag->items[i].produced_ns;
     return NS_MAX;
@@ -111,7 +115,7 @@ uint64_t oldest_stored_produce_time_ns(const struct consumer_lag *lag,
 uint64_t oldest_unacked_produce_time_ns(const struct consumer_lag *lag,
                                         const struct cluster_state *cluster)
 {
-    for (size_t i = lag->first; i < lag->end; i++)
+    for (size_t i = first_position_after_record(lag, lag->highest_received); i < lag->end; i++)
         if (lag->items[i].produced_ns != NS_MAX &&
             produced_at(cluster->brokers, lag->items[i].number)->outcome == PRODUCE_PENDING)
             return lag->items[i].produced_ns;

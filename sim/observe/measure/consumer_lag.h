@@ -18,13 +18,14 @@ struct consumer_lag {
     struct unread_record *items; /* valid from `first` up to `end`, sorted by number */
     size_t first, end, room;
     uint32_t partition;
-    uint32_t highest_stored;
+    uint32_t highest_stored, highest_received;
 };
 
 void lag_on_record_produced(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns);
 void lag_on_record_stored(struct consumer_lag *lag, uint32_t number, uint64_t offset);
 /* Marks record `number` and the records before it as received. Returns the produce time of the
- * oldest of them, or NS_MAX if the consumer had already received them. */
+ * oldest of them, or NS_MAX. Here and below, a record no longer counts once one that was produced
+ * later has been received. */
 uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_state *cluster,
                                  uint32_t number);
 /* Returns the produce time of the oldest unread record that a broker has stored, or NS_MAX. */

@@ -22,8 +22,9 @@ enum outage_subject {
 #define OUTAGES_OF_ALL ((1U << OUTAGE_SUBJECTS) - 1)
 /* An idle partition of the offsets topic may wait for a follower without delaying anyone. */
 #define OUTAGES_OF_SERVICE (OUTAGES_OF_ALL & ~OUTAGES_OF(COORDINATOR))
-/* With OUTAGES_OF(CLIENT), these add the two kinds of service->unlisted, after the other rows. */
+/* With OUTAGES_OF(CLIENT), this adds service->unlisted, after the other rows. */
 #define WAITS_OF_PRODUCERS (1U << OUTAGE_SUBJECTS)
+/* With this, the times of a client's row include its pause, and so end with the success. */
 #define WAITS_WITH_PAUSES (2U << OUTAGE_SUBJECTS)
 
 enum outage_ending { ENDED_NEVER, ENDED_REPLACED, ENDED_RESUMED };

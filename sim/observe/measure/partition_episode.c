@@ -161,8 +161,6 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
     episode->end_ns = now_ns;
     episode->leader = state->leader;
     episode->outcome = (uint8_t)outcome;
-    if (episode->cause == PARTITION_LOST_START)
-        episodes->started_ns = now_ns;
 }
 
 /* ---- gaps ---- */
@@ -701,7 +699,6 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     episodes->gap_count = 0;
     episodes->last_timeout = (struct last_timeout){0};
     episodes->any_led = false;
-    episodes->started_ns = 0;
     partition_health_open(&episodes->health, cluster);
     episodes->under_replicated = episodes->under_min_isr = episodes->offline = 0;
     const struct partition_state fresh = {

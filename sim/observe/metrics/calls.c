@@ -90,7 +90,8 @@ static struct run_part find_part(const void *state, const struct measures *measu
     if (!of_reads && row != COMMANDS_REFUSED && row != COMMANDS_UNKNOWN)
         return (struct run_part){0};
     return part_within(
-        most_failures_part(measures_service(measures), of_reads ? FLOW_READS : FLOW_COMMANDS),
+        most_failures_part(measures_service(measures),
+                           (struct flow_id){0, of_reads ? FLOW_READS : FLOW_COMMANDS}),
         period_time(period));
 }
 

@@ -8,7 +8,7 @@ enum row { STALL, STALLED, STOPPED, ROWS };
 static const struct metric metrics[] = {
     [STALL] = {"consume.stall_ms",
                "longest time that a consumer received nothing from a partition although a record "
-               "had been produced for it, excluding the wait for its first record",
+               "had been produced for it, after the cold start",
                UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [STALLED] = {"consume.stalled_partitions", "partitions for which a consumer waited 1 s or more",
                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
@@ -44,7 +44,8 @@ static struct value consumer_metric_value(const void *state, const struct measur
     if (!service->any[FLOW_CONSUMER])
         return (struct value){0};
     if (row == STALL)
-        return value_ms(service->longest[period->window][FLOW_CONSUMER].ns);
+        return value_ms(
+            interval_length_ns(longest_wait_part(service, FLOW_CONSUMER, period->window).time));
     return value_of(row == STALLED ? count_stalled_partitions(service, FLOW_CONSUMER, period)
                                    : stopped_groups(service).count);
 }
@@ -55,8 +56,7 @@ static struct run_part find_part(const void *state, const struct measures *measu
     const struct service *service = measures_service(measures);
     (void)state;
     if (row != STOPPED)
-        return longest_wait_part(service, PART_WAIT,
-                                 service->longest[period->window][FLOW_CONSUMER]);
+        return longest_wait_part(service, FLOW_CONSUMER, period->window);
     const struct stopped_groups groups = stopped_groups(service);
     const struct interval time = {groups.longest.from_ns, groups.longest.to_ns};
     return groups.count ? flow_part(service, PART_WAIT, groups.longest.flow, time)

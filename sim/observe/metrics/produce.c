@@ -49,8 +49,9 @@ static struct run_part find_part(const void *state, const struct measures *measu
 {
     (void)state;
     if (row == UNKNOWN)
-        return part_within(most_failures_part(measures_service(measures), FLOW_COMMANDS),
-                           period_time(period));
+        return part_within(
+            most_failures_part(measures_service(measures), (struct flow_id){0, FLOW_COMMANDS}),
+            period_time(period));
     return row == LOST ? largest_loss_part(measures, period_time(period)) : (struct run_part){0};
 }
 

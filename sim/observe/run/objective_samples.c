@@ -7,7 +7,7 @@
 #include "sim/base/paths.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/repair.h"
-#include "sim/observe/measure/requests.h"
+#include "sim/observe/measure/service.h"
 #include "sim/observe/metrics/items.h"
 #include "sim/observe/run/disturbance.h"
 #include "sim/observe/run/expectation.h"
@@ -46,9 +46,6 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
     if (metric_list_contains("client.* clients.* command.* request.* commit_gap_ms", name) &&
         !scenario->client_count)
         return "the scenario has no client";
-    if (ref->metric->kind == METRIC_REQUEST && !any_client_gets_replies(scenario))
-        return any_sends_without_acks(scenario) ? "producers with acks=0 get no replies"
-                                                : "no client waits for replies; give one a timeout";
     return why_window_has_no_value(objective, ref);
 }
 

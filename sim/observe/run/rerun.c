@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "sim/base/map.h"
+#include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/world/deed.h"
 #include "sim/observe/measure/wait_repair.h"

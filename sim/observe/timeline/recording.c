@@ -93,10 +93,12 @@ static struct excerpts ranges_around_longest_outages(const struct recording *rec
     for (struct outage one = {0}; outage_next(recording->run->measures, OUTAGES_OF_LEADERS, &one);)
         add_range_if_among_longest(&excerpts, (struct interval){one.from_ns, one.to_ns});
     /* A page opens on the longest wait if an objective limits it. */
-    const struct longest_wait *waits = measures_service(recording->run->measures)->longest[0];
-    for (uint32_t i = LONGEST_LATER; i < LONGEST_COLUMNS; i++)
-        if (waits[i].ns)
-            add_range_if_among_longest(&excerpts, longest_wait_time(waits[i]));
+    const struct service *service = measures_service(recording->run->measures);
+    const struct run_part waits[] = {longest_wait_part(service, LONGEST_WAIT, 0),
+                                     slowest_request_part(service, 0)};
+    for (size_t i = 0; i < countof(waits); i++)
+        if (waits[i].kind)
+            add_range_if_among_longest(&excerpts, waits[i].time);
     for (uint32_t i = 0; i < excerpts.count; i++) {
         struct interval *excerpt = &excerpts.items[i];
         uint64_t margin_ns = 100 * NS_PER_MS + interval_length_ns(*excerpt) / 4;

@@ -8,9 +8,8 @@ static struct harm_sign detect_dropped_records(const struct harm_view *view)
     struct harm_sign result = {0};
     for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++) {
         const struct client_flow *client = client_flow_at(measures_service(view->measures), id);
-        if (scenario->clients[id.number - 1].kind == CLIENT_PRODUCES)
-            result.count +=
-                client->failed - min_u64(client->failed, client->repaired + client->cold_failed);
+        if (scenario->clients[id.number - 1].kind == CLIENT_PRODUCES && client->flow.has_replies)
+            result.count += client->failed - client->repaired;
     }
     return result;
 }
@@ -27,7 +26,7 @@ static const char *describe_dropped_records(const struct harm_view *view,
 static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
 {
     (void)result;
-    return most_failures_part(measures_service(view->measures), FLOW_COMMANDS);
+    return most_failures_part(measures_service(view->measures), (struct flow_id){0, FLOW_COMMANDS});
 }
 
 const struct harm harm_records_dropped = {
