@@ -6,8 +6,6 @@
 
 #include "sim/base/object.h"
 
-enum { LABEL_COLUMN = 13 };
-
 const char *result_name(enum result_kind kind)
 {
     static const char *const names[RESULT_KINDS] = {"Convergence", "Term churn", "Failover"};
@@ -21,6 +19,19 @@ const char *result_time_text(struct result_time time)
     if (time.until_repaired)
         return UNTIL_REPAIRED_TEXT;
     return time.known ? str("%s%s", IF(time.at_least, "at least "), str_span_ms(time.ms)) : "-";
+}
+
+static const char *time_in_cell(struct result_time time)
+{
+    const char *least = time.known && time.at_least ? ">=" : "";
+    time.at_least = time.until_repaired = false;
+    return isinf(time.ms) ? "failed" : str("%s%s", least, result_time_text(time));
+}
+
+const char *result_times_cell(const struct result_times *times, bool with_p99)
+{
+    return JOIN(", ", time_in_cell(times->p50), with_p99 ? time_in_cell(times->p99) : "",
+                time_in_cell(times->longest));
 }
 
 /* Formats a mean or a rate, such as "0.04", "2.1" or "1,204". */
@@ -283,35 +294,13 @@ static void add_cause_lines(const struct results *results, const struct leader_r
                        result_time_text(others.longest), str_count(others.count)));
 }
 
-const char *results_failures_text(const struct results *results)
-{
-    return IF(results->failed_share.number > 0, "%s of %s failed",
-              result_share_text(results->failed_share),
-              results->producers ? "records" : "requests");
-}
-
-static const char *failed_share(const struct results *results)
-{
-    return IF(results->failed_share.number > 0, "; %s", results_failures_text(results));
-}
-
-static const char *client_wait_summary(const struct results *results)
-{
-    const struct result_times *waits = &results->waits;
-    const char *who = results->producers ? "producer" : "client",
-               *longest = result_time_text(waits->longest);
-    if (waits->count == 1 || waits->p50.until_repaired)
-        return str("%ss waited %s%s", who, IF(!waits->longest.at_least, "up to "), longest);
-    return str("%s wait: p50 %s, longest %s", who, result_time_text(waits->p50), longest);
-}
-
 static const char *why_no_failover(const struct results *results)
 {
     return results->raft.elections.total ? "no leader was replaced" : "no leader was elected";
 }
 
-/* Returns the lines of the Failover result: the times by cause and, where they apply, client
- * waits, the share of time without a leader, and failovers that a check skipped. */
+/* Returns the lines of the Failover result: the times by cause and, where they apply, the share
+ * of time without a leader, and failovers that a check skipped. */
 static struct strs failover_lines(const struct results *results)
 {
     const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
@@ -320,11 +309,7 @@ static struct strs failover_lines(const struct results *results)
                                 why_no_failover(results)));
     add_cause_lines(results, first, results->topics ? 1 : 2, &lines);
     double leaderless = results->topics ? 0 : results->leaderless_share.number;
-    const char *waits =
-        IF(results->waits.count, "%s%s", client_wait_summary(results), failed_share(results));
-    strs_add(&lines,
-             JOIN("; ", waits,
-                  IF(leaderless > 0, "no leader %s %% of the time", percent_text(leaderless))));
+    strs_add(&lines, IF(leaderless > 0, "no leader %s %% of the time", percent_text(leaderless)));
     if (results->topics)
         add_cause_lines(results, &results->raft, 1, &lines);
     strs_add(&lines, IF(results->unchecked_failovers,
@@ -334,7 +319,7 @@ static struct strs failover_lines(const struct results *results)
     return lines;
 }
 
-static struct strs result_lines(const struct results *results, enum result_kind kind)
+struct strs result_lines(const struct results *results, enum result_kind kind)
 {
     static struct strs (*const writers[RESULT_KINDS])(const struct results *) = {
         convergence_lines, churn_lines, failover_lines};
@@ -350,7 +335,7 @@ const char *results_text(const struct results *results, enum result_kind kind)
  * so that a number stays beside its noun. */
 static void print_wrapped_result_line(const char *label, const char *line, struct doc *doc)
 {
-    size_t room = doc->columns > LABEL_COLUMN ? doc->columns - LABEL_COLUMN : 0;
+    size_t room = doc->columns > RESULT_COLUMN ? doc->columns - RESULT_COLUMN : 0;
     for (; *line; label = "") {
         size_t size = strlen(line);
         if (size > room)
@@ -360,24 +345,18 @@ static void print_wrapped_result_line(const char *label, const char *line, struc
         size_t at = open ? min_u64(strlen(line), room + 2) - strlen(open) : 0;
         if (at > 1 && line[at - 1] == ' ' && at + strcspn(line + at, ")") >= room)
             size = at - 1;
-        DOC_SAY(doc, str("%.*s", (int)size, line), .label = label, .indent = LABEL_COLUMN);
+        DOC_SAY(doc, str("%.*s", (int)size, line), .label = label, .indent = RESULT_COLUMN);
         line += size + (line[size] == ' ');
     }
 }
 
-void results_print(const struct results *results, struct doc *doc)
+void result_print(const char *name, struct strs lines, struct doc *doc)
 {
-    if (!results->runs)
-        return;
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct strs lines = result_lines(results, kind);
-        if (doc->format != DOC_TEXT)
-            DOC_SAY(doc, str("%s: %s", result_name(kind), strs_join(lines, "; ")));
-        else
-            for (size_t i = 0; i < lines.count; i++)
-                print_wrapped_result_line(i ? "" : result_name(kind), lines.items[i], doc);
-    }
-    rates_print(&results->rates, LABEL_COLUMN, doc);
+    if (doc->format != DOC_TEXT)
+        DOC_SAY(doc, IF(lines.count, "%s: %s", name, strs_join(lines, "; ")));
+    else
+        for (size_t i = 0; i < lines.count; i++)
+            print_wrapped_result_line(i ? "" : name, lines.items[i], doc);
 }
 
 /* ---- summary boxes of the HTML report ---- */
@@ -469,7 +448,7 @@ const char *results_main_value(const struct results *results, enum result_kind k
                : mean_terms(results);
 }
 
-static const char *per_run_caption(const struct result_times *times)
+const char *per_run_caption(const struct result_times *times)
 {
     if (times->count == 1)
         return "in 1 run";
@@ -508,19 +487,6 @@ static const char *failover_caption(const struct results *results)
 {
     return results_main_failover(results) ? per_run_caption(&results->run_failover)
                                           : why_no_failover(results);
-}
-
-const char *results_wait_name(const struct results *results)
-{
-    return results->producers ? "Producer wait" : "Client wait";
-}
-
-const char *results_wait_caption(const struct results *results)
-{
-    return str("%s%s%s", per_run_caption(&results->waits),
-               IF(results->stopped, "; may be longer, as %s stopped early",
-                  str_counted(results->stopped, "run")),
-               failed_share(results));
 }
 
 const char *results_caption(const struct results *results, enum result_kind kind)

@@ -1,5 +1,6 @@
-/* Formats the three results that follow every verdict: convergence, term churn and failover, for
- * one run or many. docs/measures.md defines them; tally.h computes them from metrics. */
+/* Formats the results that follow every verdict: convergence, term churn and failover, for one run
+ * or many. clients.h adds what clients saw. docs/measures.md defines them all; tally.h computes
+ * them from metrics. */
 #ifndef SIM_SHOW_RESULTS_H
 #define SIM_SHOW_RESULTS_H
 
@@ -9,6 +10,7 @@
 #include "sim/show/measured.h"
 
 enum result_kind { RESULT_CONVERGENCE, RESULT_CHURN, RESULT_FAILOVER, RESULT_KINDS };
+#define RESULT_CLIENTS_NAME "Clients"
 
 /* A duration in ms. `at_least` marks a lower bound: the run ended before the duration did. */
 struct result_time {
@@ -69,6 +71,16 @@ struct first_terms {
     uint64_t elections, won;
 };
 
+/* The requests of all clients together. */
+struct request_results {
+    bool counted; /* false without a client, and for results files that have no counts */
+    uint64_t total, failed[REQUEST_RESULT_COUNT]; /* over all runs */
+    struct value failed_share;                    /* the mean of request.failed_share */
+    /* Each run's percentiles of request.latency_ms, where INFINITY is a failed request, and its
+     * client.slowest_ms. */
+    struct result_times median, p99, slowest;
+};
+
 /* The results of one or many runs. The struct owns no memory, and {0} means no runs. */
 struct results {
     uint64_t runs;
@@ -101,6 +113,7 @@ struct results {
     struct result_times waits;      /* each run's longest wait of a client or producer */
     struct result_times cold_waits; /* each run's longest wait during the cold start */
     struct value failed_share;      /* the mean of client.failed_share over the runs */
+    struct request_results requests;
     struct change_rates rates;
 };
 
@@ -109,6 +122,8 @@ const char *result_name(enum result_kind kind);
 /* Formats a time with three significant digits, such as "182 ms", "at least 30 s" or "until
  * repaired". Returns "-" if the time is unknown. */
 const char *result_time_text(struct result_time time);
+/* Returns p50, p99 and maximum for a table's cell, such as "1.1 s, 2 s, >=9 s". */
+const char *result_times_cell(const struct result_times *times, bool with_p99);
 /* Formats a share, such as "14 %" or "<0.01 %". Returns "-" if it is unknown. */
 const char *result_share_text(struct value share);
 /* Returns the slowest cause of any leader's outages, which headlines and charts lead with, or NULL.
@@ -130,10 +145,10 @@ struct result_times results_per_run(const struct results *results, enum result_k
 /* Returns the 95 % interval of a count's mean per run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);
 
-/* Prints convergence, term churn and failover. If the scenario gives a real cluster's rate of
- * leader changes (its key "measured"), also compares the simulated rate with that. Prints nothing
- * if there are no runs. */
-void results_print(const struct results *results, struct doc *doc);
+struct strs result_lines(const struct results *results, enum result_kind kind);
+/* Prints a result under its name, or nothing if it has no lines. */
+enum { RESULT_COLUMN = 13 };
+void result_print(const char *name, struct strs lines, struct doc *doc);
 /* Returns the summary of one result (convergence, term churn or failover) as a single line, without
  * its heading. */
 const char *results_text(const struct results *results, enum result_kind kind);
@@ -142,13 +157,9 @@ const char *results_text(const struct results *results, enum result_kind kind);
  * 1,000 runs; p99 2.4 s, longest 3.1 s". */
 const char *results_main_value(const struct results *results, enum result_kind kind);
 const char *results_caption(const struct results *results, enum result_kind kind);
+/* Returns a caption such as "median of 40 runs; worst 3.1 s". */
+const char *per_run_caption(const struct result_times *times);
 /* Adds the list "results", with {what, value, caption, text} for the box of each result. */
 void results_add_boxes_json(const struct results *results, cJSON *object);
-/* These give the title and caption of the report's summary box for client waits. results->waits
- * must not be empty. */
-const char *results_wait_name(const struct results *results);
-const char *results_wait_caption(const struct results *results);
-/* Returns "3.9 % of requests failed", or "" if none failed. */
-const char *results_failures_text(const struct results *results);
 
 #endif

@@ -373,6 +373,32 @@ static struct value mean_share(const struct pool *pool, const char *metric)
     return shares.all ? value_of(sum / (double)shares.all) : (struct value){0};
 }
 
+static uint64_t total_of(const struct pool *pool, struct metric_ref ref)
+{
+    struct pooled counts = pool_samples(pool, &ref);
+    uint64_t total = 0;
+    for (size_t i = 0; i < counts.all; i++)
+        total += round_to_count(counts.items[i]);
+    free(counts.items);
+    return total;
+}
+
+static struct request_results summarise_requests(const struct pool *pool)
+{
+    const struct metric_ref count = metric_named("request.count");
+    struct request_results requests = {
+        .counted = summarise_times(pool, count, true, NULL).count > 0,
+        .total = total_of(pool, count),
+        .failed_share = mean_share(pool, "request.failed_share"),
+        .median = summarise_samples(pool, count, pool_latencies(pool, KEPT_MEDIAN), NULL),
+        .p99 = summarise_samples(pool, count, pool_latencies(pool, KEPT_P99), NULL),
+        .slowest = summary_of_metric(pool, RESULTS_SLOWEST)};
+    const uint32_t first = metric_named("request.failed.timeout").index;
+    for (enum request_result kind = REQUEST_TIMEOUT; kind < REQUEST_RESULT_COUNT; kind++)
+        requests.failed[kind] = total_of(pool, metric_ref_at(first + kind - REQUEST_TIMEOUT));
+    return requests;
+}
+
 struct results results_of_pool(const struct pool *pool, struct result_curves *curves)
 {
     const struct scenario *scenario = pool->columns->scenario;
@@ -405,6 +431,8 @@ struct results results_of_pool(const struct pool *pool, struct result_curves *cu
     results.waits = summarise_times(pool, metric_named(RESULTS_WAIT), true, NULL);
     results.stopped = pool->stopped;
     results.failed_share = mean_share(pool, "client.failed_share");
+    if (scenario->client_count)
+        results.requests = summarise_requests(pool);
     return results;
 }
 

@@ -1,5 +1,4 @@
-/* Computes convergence, term churn and failover from a pool of runs. The order of the runs does not
- * affect the results. */
+/* Computes the results from a pool of runs. The order of the runs does not affect them. */
 #ifndef SIM_SHOW_TALLY_H
 #define SIM_SHOW_TALLY_H
 
@@ -29,5 +28,6 @@ struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_
                                             uint64_t percent);
 
 #define RESULTS_WAIT "client.wait_ms"
+#define RESULTS_SLOWEST "client.slowest_ms"
 
 #endif

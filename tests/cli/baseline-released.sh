@@ -45,6 +45,24 @@ cp "$released/../cli/schedules"/cut-off-leader.{json,baseline} new
 expect "a harm that only a new definition finds in your library's runs is undecided" 6 \
     check new/cut-off-leader.json --backend ./minimal.so
 
+# ---- figures with earlier definitions ----
+
+# This baseline has the waits of a faster network, as if its version had measured them differently.
+plan waits '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "network": {"latency": "60ms"},
+ "clients": [{"propose": {"every": "100ms"}, "timeout": "2s"}], "sweep": {"seeds": "1..10"}}'
+jq '.network.latency = "1ms"' waits.json >faster.json
+"$program" baseline save waits.json faster.json --jobs 1 >/dev/null
+graft_baseline waits.baseline faster.baseline | jq '.raftsim = "2.0.0"' >other
+cp other waits.baseline
+expect "an upgrade that changes a wait passes" 0 check waits.json
+tells "  and names the change" "client wait"
+jq '.format = "raftsim-baseline/4"' other >waits.baseline
+expect "so does a baseline with an earlier definition of the wait" 0 check waits.json
+holds "  which is not compared with today's" lacks "client wait"
+expect "  but a rerun of its scenario is" 1 check waits.json --set network.latency=120ms
+expect "it is saved again" 0 "$program" baseline save waits.json --jobs 1
+holds "  without a comparison of the two waits" says_like "because the definition changed: [^ ]*client.wait_ms"
+
 # ---- what the first format did not store ----
 
 plan short '{"duration": "4s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..5"}}'

@@ -8,9 +8,9 @@ raft=$folder/retrying.json hasty='clients[0].retry_after=null'
 
 for command in run sweep; do
     expect "$command serves a client that retries" 0 "$program" "$command" "$raft"
-    holds "  and prints no share of 0" lacks "of requests failed"
+    tells "  and says that no request failed" "; none failed"
     expect "$command runs a client without retries" 0 "$program" "$command" "$raft" --set "$hasty"
-    holds "  and prints its failures beside the wait" says_like 'wait[^;]*; [0-9.]+ % of requests failed'
+    holds "  and prints its failures" says_like 'Clients [^;]*; [0-9.]+ % failed'
 done
 expect "a run gives JSON" 0 "$program" run "$raft" --set "$hasty" --format json
 holds "  whose result is the metric" \
@@ -50,7 +50,7 @@ plan shop '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "kraft
              {"produce": {"topic": "logs", "every": "500ms", "from": "5s"}}]}'
 shop=$folder/shop.json
 expect "a producer gives up early" 1 "$program" run "$shop" --set 'clients[0].produce.give_up=400ms'
-tells "  and its failures are printed" "% of records failed"
+holds "  and its failures are printed" says_like "records; [0-9.]+ % failed"
 expect "a baseline with topics is saved" 0 "$program" baseline save "$shop"
 expect "  and stops that producer" 1 "$program" test --skip standard-faults "$shop" --set 'clients[0].produce.give_up=400ms'
 expect "reordered clients pass" 0 "$program" test --skip standard-faults "$shop" --set "clients=$(jq -c '.clients | reverse' "$shop")"

@@ -82,7 +82,7 @@ done
 for command in run "sweep --runs 2" "test --runs 2"; do
     # shellcheck disable=SC2086 # the command has several words
     "$program" $command "$rotating" >"$folder/out"
-    holds "$command shows its failed share" says_like "[0-9]+ % of requests failed"
+    holds "$command shows its failed share" says_like "[0-9]+ % (of requests )?failed"
 done
 "$program" explain "$rotating" --runs 2 >"$folder/out"
 holds "explain shows its failed requests" says_like "[0-9]+ requests of client 1 to n1 failed"
@@ -106,7 +106,7 @@ expect "  nor if a longer period of failures surrounds it" 1 "$program" run "$fo
 expect "  nor those that go on long after it" 1 "$program" run "$folder/lossy.json" --strict --set 'timeline[1].at=72s'
 expect "it allows those that begin and end with it" 0 "$program" run "$folder/lossy.json" --strict \
     --set "$around" --set 'timeline[1].for=1s'
-tells "  of which there are many" "of requests failed"
+tells "  of which there are many" "% failed"
 
 plan loses "$(jq '.duration = "45s" | .accept = ["fence-on-time", "elect-on-time"] | .expected_harms = ["data-lost"] |
     .clients = [{"produce": {"topic": "t", "every": "200ms", "acks": 1}}] |

@@ -64,3 +64,20 @@ tells "  and does not take it for something that did not happen" "the results fi
 sqlite3 "$folder/new.db" "SELECT t.name || '.' || c.name FROM sqlite_schema t, pragma_table_info(t.name) c ORDER BY 1" >"$folder/columns"
 holds "a file with other columns has another format number" \
     diff "tests/cli/schedules/results-format-$(sqlite3 "$folder/new.db" 'PRAGMA user_version').txt" "$folder/columns"
+
+# ---- figures with earlier definitions ----
+
+plan delayed '{"duration": "4s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "clients": [{"propose": {"every": "200ms"}}],
+ "timeline": [{"at": "3s", "do": "delay", "add": "20ms"}]}'
+"$program" sweep "$folder/delayed.json" --seeds 1..2 --store "$folder/today.db" >/dev/null
+"$program" sweep "$folder/delayed.json" --seeds 3..4 --store "$folder/earlier.db" >/dev/null
+sqlite3 "$folder/earlier.db" 'PRAGMA user_version = 3; UPDATE run SET "client.wait_ms" = 777'
+expect "a file of format 3 opens" 0 merge "$folder/earlier.db" --store "$folder/copy.db"
+expect "  and so does its copy" 0 merge "$folder/copy.db"
+tells "  which keeps its values, and says what they are" "longest 777 ms" "earlier definitions"
+refused "they are not pooled with today's" "another version" merge "$folder/today.db" "$folder/copy.db"
+refused "  nor stored with them" "another version" merge "$folder/copy.db" "$folder/today.db" --store "$folder/mixed.db"
+refused "  nor extended" "cannot add runs" sweep "$folder/delayed.json" --seeds 3..5 --store "$folder/copy.db"
+refused "  nor compared with them" "defines client.wait_ms differently" report "$folder/today.db" --with "$folder/copy.db" --out "$folder/report"
+expect "today's file opens" 0 merge "$folder/today.db"
+holds "  without that remark" lacks "earlier definitions"

@@ -79,7 +79,7 @@ silent() { "$program" "$@" "$folder/silent.json" -v | tr -s '\n ' ' ' >"$folder/
 session='\([789]\|10\)[.0-9]* s' timeout='6[01][.0-9]* s' # the leader answers the first timeout
 silent run
 holds "the results have the time to a new leader, and the producer's wait" \
-    said "Failover partitions (isolate): $session producers waited up to $timeout"
+    said "Failover partitions (isolate): $session Clients .* producers waited up to $timeout"
 holds "partitions come before the controller's elections" said 'PARTITIONS.*LEADER AND ISR.*ELECTIONS'
 holds "the picture marks the leader that is cut off" said 'b1 LL*!!*l'
 silent explain --runs 1 --format json

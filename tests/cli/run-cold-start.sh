@@ -21,7 +21,7 @@ expect "but no fault makes the first election part of a request's latency" 0 "$p
     --objective 'request.latency_ms<=2s' --set 'timeline=[{"at": "0s", "do": "delay", "add": "1ms"}]'
 
 expect "refusals before the first leader do not join those of a failover" 0 "$program" sweep "$nomad" --strict --runs 40
-holds "  and the text gives the share of the later ones" says_like '[0-9.]+ % of requests failed'
+holds "  and the text gives the share of the later ones" says_like '[0-9.]+ % failed'
 only_cold='.metrics | .["client.failed_share"] == 0 and .["client.cold_start_failed_share"] > 0'
 expect "a cluster without faults meets a limit on failed requests" 0 "$program" run "$nomad" --set 'timeline=[]' --strict \
     --objective 'client.failed_share<=1%' --format json

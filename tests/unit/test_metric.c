@@ -123,11 +123,11 @@ static bool is_of_one_kind(const struct metric *metric)
 }
 
 /* Those of partitions and of calls have stories of their own: test_partition_episode.c,
- * test_call.c. */
+ * test_call.c. tests/cli/run-clients.sh has the counts of requests. */
 static bool is_told_elsewhere(size_t index)
 {
     const struct family *family = family_at(metric_ref_at(index).family);
-    return family->of_topics || family->of_calls;
+    return family->of_topics || family->of_calls || family == &family_requests;
 }
 
 TEST(every_metric_is_something_in_some_story)

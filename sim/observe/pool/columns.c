@@ -21,6 +21,7 @@ static bool is_kept(const struct metric *metric, const struct family *family,
     bool by_kind = strncmp(metric->name, "messages.", 9) == 0 && strchr(metric->name + 9, '.');
     return !by_kind && (scenario->layout.partition_count > 0 || !family->of_topics) &&
            (scenario->consumer_count || !family->of_consumers) &&
+           (scenario->client_count || family != &family_requests) &&
            metric_is_measured(metric, scenario);
 }
 
@@ -64,6 +65,7 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, columns);
     columns->lost = column_named(columns, "data.lost");
     columns->offline = column_named(columns, "data.offline");
+    columns->latency = metric_named("request.latency_ms");
     if (scenario_has_repairs(scenario)) {
         columns->until_repaired = column_named(columns, "fault.until_repaired_ms");
         columns->lengths[METRIC_EPISODE] = column_named(columns, "failover.outage_ms");
@@ -322,6 +324,17 @@ static const char *detail_of(const struct run *run)
     return run->verdict == VERDICT_PASS ? "" : run->why;
 }
 
+static void keep_latencies(const struct columns *columns, const struct run *run,
+                           struct result *result)
+{
+    static const char *const statistics[KEPT_LATENCIES] = {"p50", "p99"};
+    const struct samples samples = measure_samples(run->measures, &columns->latency, 0);
+    for (enum kept_latency i = 0; i < KEPT_LATENCIES; i++) {
+        struct value value = sample_statistic(&samples, statistics[i]);
+        result->latencies_ms[i] = samples.unended && !value.known ? INFINITY : number_of(value);
+    }
+}
+
 void columns_pack(const struct columns *columns, const struct run *run, struct bytes *out)
 {
     const struct episode *episodes;
@@ -346,6 +359,7 @@ void columns_pack(const struct columns *columns, const struct run *run, struct b
                             .expected = run->account.expected,
                             .outweighed = run->account.outweighed,
                             .open = run->account.open,
+                            .latencies_ms = {NAN, NAN},
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
                             .later = text_of(&later),
@@ -355,6 +369,8 @@ void columns_pack(const struct columns *columns, const struct run *run, struct b
         result.detail = str("%s\n%s", result.detail, run->last_output.text);
     for (uint32_t c = 0; c < columns->run_count; c++)
         columns->values[c] = number_of(measure_whole_run(run->measures, &columns->run[c].ref));
+    if (columns->scenario->client_count && !columns->scenario->until_failover)
+        keep_latencies(columns, run, &result);
     result.partition_count = measures_partitions(run->measures, &partitions);
     pack_head(columns, &result, out);
     text_close(&later);

@@ -19,9 +19,10 @@ struct columns {
     const struct scenario *scenario;
     struct column *run, *episode, *partition;
     uint32_t run_count, episode_count, partition_count;
-    uint32_t extra_time;     /* the position of ran_on_ms in `run` */
-    uint32_t until_repaired; /* the position of fault.until_repaired_ms, or NO_COLUMN */
-    uint32_t lost, offline;  /* the positions of data.lost and data.offline */
+    uint32_t extra_time;       /* the position of ran_on_ms in `run` */
+    uint32_t until_repaired;   /* the position of fault.until_repaired_ms, or NO_COLUMN */
+    uint32_t lost, offline;    /* the positions of data.lost and data.offline */
+    struct metric_ref latency; /* request.latency_ms, which has no column */
     uint32_t lengths[METRIC_PARTITION + 1]; /* with repairs, where each kind's length is */
     uint32_t *positions;                    /* for columns_find, by metric_ref.index */
     bool asks_beyond_columns; /* sweep.expect needs samples that no column has, as of a window */
@@ -70,7 +71,11 @@ struct unknown_values {
     bool harms;         /* the runs may have more harms than they list */
     bool fired_faults;  /* which random faults fired */
     bool stuck_leaders; /* outages of partitions with a stuck leader are left out */
+    bool old_figures;   /* availability and clients have other definitions; nothing is undecided */
 };
+
+/* The percentiles of request.latency_ms that are kept of every run. */
+enum kept_latency { KEPT_MEDIAN, KEPT_P99, KEPT_LATENCIES };
 
 /* An unpacked run: loans of the bytes and of the reader's memory. */
 struct result {
@@ -86,6 +91,7 @@ struct result {
     const struct unknown_values *unknown; /* NULL: all is known */
     uint32_t harms, expected, outweighed; /* as in struct account */
     uint32_t open;                        /* as in struct account */
+    double latencies_ms[KEPT_LATENCIES];  /* NaN: there is none. INFINITY: a failed request */
     const double *values;                 /* [run_count]; NaN: null. NULL: it died */
     const char *rule;                     /* safety; "" */
     const char *later;  /* rules that broke after the first, with blanks between; "" or NULL */

@@ -35,6 +35,8 @@ void pool_add(struct pool *pool, const struct result *run)
     const double of_run[POOL_FIELDS] = {(uint32_t)(run->seed >> 32), (uint32_t)run->seed,
                                         (double)run->simulated_ns, run->open};
     add_row(pool, METRIC_RUN, 0, of_run, run->values);
+    for (enum kept_latency i = 0; i < KEPT_LATENCIES && run->latencies_ms[i] >= 0; i++)
+        spool_add(&pool->latencies[i], &pool->file, run->latencies_ms[i]);
     for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
         const double fields[POOL_FIELDS] = {(double)pool->runs, one->outcome,
                                             (double)(one - run->outages), one->at_least_ms};
@@ -62,6 +64,8 @@ void pool_free(struct pool *pool)
                 spool_close(&lists[i]);
             free(lists);
         }
+    for (enum kept_latency i = 0; i < KEPT_LATENCIES; i++)
+        spool_close(&pool->latencies[i]);
     objectives_close(&pool->objectives);
     spool_file_close(&pool->file);
     free(pool);
@@ -220,6 +224,15 @@ struct pooled pool_samples(const struct pool *pool, const struct metric_ref *ref
     sort_if_needed(items, ended);
     sort_if_needed(items + ended, unended);
     return (struct pooled){items, ended, ended + unended};
+}
+
+struct pooled pool_latencies(const struct pool *pool, enum kept_latency which)
+{
+    size_t count = spool_count(&pool->latencies[which]);
+    double *items = allocate_unset(count, sizeof(double));
+    spool_read(&pool->latencies[which], &pool->file, items);
+    sort_if_needed(items, count);
+    return (struct pooled){items, count, count};
 }
 
 uint64_t pool_worst_seed(const struct pool *pool, const struct metric_ref *ref,

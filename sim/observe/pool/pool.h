@@ -37,6 +37,7 @@ struct pool {
     /* [kind][cause][field, or POOL_FIELDS + column]; NULL until there is a row. Runs have cause 0.
      */
     struct spool *lists[METRIC_PARTITION + 1][CAUSES_MAX];
+    struct spool latencies[KEPT_LATENCIES]; /* of the runs that have them */
     bool has_several[METRIC_PARTITION + 1]; /* some run has several outages of this kind */
     bool has_unended;                       /* some outage or harm never ended */
     struct spool_file file;
@@ -83,6 +84,8 @@ struct pooled {
 };
 /* Returns the samples of a metric. The caller frees `items`. */
 struct pooled pool_samples(const struct pool *pool, const struct metric_ref *ref);
+/* The same for one percentile of each run's requests. A failed request is INFINITY, and `ended`. */
+struct pooled pool_latencies(const struct pool *pool, enum kept_latency which);
 /* Returns the seed with the highest value of a metric of runs, and the lowest seed among equals. A
  * time that never ended is above all others, and is equal to any other such time if
  * `unended_are_equal`. Returns `otherwise` if no run has a value. */

@@ -1,3 +1,5 @@
+#include <math.h>
+
 #include "sim/show/json/tree.h"
 
 /* Has NAME_ms, and also NAME_at_least if the time is a lower bound. */
@@ -77,6 +79,34 @@ static cJSON *tree_of_wins(struct first_terms first)
                               (double)first.won / (double)first.elections));
 }
 
+/* A percentile that falls on a failed request is null, and has NAME_failed. */
+static cJSON *tree_of_latency(const char *name, struct result_time time)
+{
+    bool failed = isinf(time.ms);
+    return OBJECT(KEY_OR_NULL(time.known && !failed, str("%s_ms", name), time.ms),
+                  KEY_IF(failed, str("%s_failed", name), failed));
+}
+
+/* Has one figure of the median run, and of the run in which it is highest. */
+static cJSON *tree_of_latencies(const struct result_times *times)
+{
+    return OBJECT(KEYS_OF(tree_of_latency("typical", times->p50)),
+                  KEYS_OF(tree_of_latency("worst", times->longest)));
+}
+
+static cJSON *tree_of_requests(const struct request_results *requests)
+{
+    cJSON *kinds = cJSON_CreateObject();
+    for (enum request_result kind = 0; kind < REQUEST_RESULT_COUNT; kind++)
+        ADD_KEYS(kinds,
+                 KEY_IF(requests->failed[kind], request_result_name(kind), requests->failed[kind]));
+    return OBJECT(KEY("requests", requests->total),
+                  KEY("failed_share", tree_of_value(requests->failed_share)), KEY("failed", kinds),
+                  KEY("median", tree_of_latencies(&requests->median)),
+                  KEY("p99", tree_of_latencies(&requests->p99)),
+                  KEY("slowest", tree_of_latencies(&requests->slowest)));
+}
+
 void tree_add_results(cJSON *parent, const struct results *results)
 {
     struct str_scope scope = str_scope_begin();
@@ -98,6 +128,7 @@ void tree_add_results(cJSON *parent, const struct results *results)
              KEY("failed_share", tree_of_value(results->failed_share)),
              KEY("client_wait", tree_with_unended(&results->waits)));
     ADD_KEYS(all,
+             KEY_IF(results->requests.counted, "clients", tree_of_requests(&results->requests)),
              KEY_IF(results->rates.given, "leader_change_rate", tree_of_rates(&results->rates)),
              KEY_IF(results->topics, "partitions", tree_of_leaders(&results->partitions, runs)));
     ADD_KEYS(parent, KEY("results", all));

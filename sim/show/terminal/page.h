@@ -63,9 +63,12 @@ struct grid_cell *finding_cells(const struct expectation_result *finding, struct
 /* Adds the member "page" (sim/show/document.h), without the elections and the pictures. */
 void page_add_json(const struct report *report, cJSON *object);
 
+/* Prints all results, or nothing if there are no runs. If the scenario gives a real cluster's rate
+ * of leader changes (its key "measured"), also compares the simulated rate with that. */
+void results_print(const struct results *results, struct doc *doc);
 /* Leaves out the cold start, unless it can explain a harm as the longest time without a leader. */
 void print_results_briefly(struct results results, bool has_harm, struct doc *doc);
-/* The head and the three results. */
+/* The head and the results. */
 void page_verdict(const struct page *page);
 void page_settings(const struct page *page);
 void page_violation(const struct page *page);

@@ -5,6 +5,7 @@
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/run/waiting.h"
 #include "sim/show/action_notes.h"
+#include "sim/show/clients.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/notes.h"
 #include "sim/show/run_judgement.h"
@@ -48,6 +49,10 @@ struct head run_head(const struct report *report)
     findings_add_caveat(&head.findings, liveness_caveat(run));
     if (run->verdict_of_checks == VERDICT_UNDECIDED && head.judgement.word != JUDGED_UNDECIDED)
         findings_add_caveat(&head.findings, run->why);
+    if (answers.count) {
+        const struct results results = results_of_run(run);
+        findings_add_caveat(&head.findings, clients_slow_request_text(&results, &answers));
+    }
     objective_rows_add(&head.objectives, &answers, NULL);
     return head;
 }
@@ -88,6 +93,16 @@ static void print_headline(const struct page *page)
         doc_print(page->doc, "The two runs were identical.\n");
 }
 
+void results_print(const struct results *results, struct doc *doc)
+{
+    if (!results->runs)
+        return;
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        result_print(result_name(kind), result_lines(results, kind), doc);
+    result_print(RESULT_CLIENTS_NAME, clients_lines(results), doc);
+    rates_print(&results->rates, RESULT_COLUMN, doc);
+}
+
 static void print_results(const struct results *results, struct doc *doc)
 {
     if (doc->format != DOC_JSON || !results->runs) {
@@ -99,6 +114,7 @@ static void print_results(const struct results *results, struct doc *doc)
     DOC_SECTION(doc, "RESULTS");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         DOC_SAY(doc, results_text(results, kind), .label = result_name(kind));
+    DOC_SAY(doc, clients_text(results), .label = RESULT_CLIENTS_NAME);
     rates_print(&results->rates, 0, doc);
 }
 

@@ -38,6 +38,7 @@ struct baseline {
     uint32_t unknown_outcomes;
     uint32_t unknown_in_partitions; /* the harms that are known only for Raft */
     uint32_t redefined_outcomes; /* the same run may have these today, although it had none then */
+    bool has_old_figures;        /* see metric_was_redefined */
     struct baseline_run *runs;   /* [seed - first] */
     uint64_t simulated_ns;       /* of all runs */
     /* One for each kept metric. NaN did not happen, and infinity never ended. */

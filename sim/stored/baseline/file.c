@@ -102,12 +102,18 @@ static bool check_no_conflict(const struct baseline_source *source)
                   source->path, scan_spot(text, (size_t)(marker + 1 - text)).line);
 }
 
-/* Up to format 3, rules guessed whether an outage needed a repair, and excused the requests to a
- * faulty node. */
+/* Up to format 3, rules guessed whether an outage needed a repair. */
 static void migrate_format_3(struct baseline *baseline)
 {
-    baseline->redefined_outcomes = HARM_BIT(not_survived) | HARM_BIT(client_outage) |
-                                   HARM_BIT(requests_failed) | HARM_BIT(backlog);
+    baseline->redefined_outcomes |= HARM_BIT(not_survived);
+}
+
+/* Up to format 4, faults excused slow replies, and availability included the cold start. */
+static void migrate_format_4(struct baseline *baseline)
+{
+    baseline->has_old_figures = true;
+    baseline->redefined_outcomes |= HARM_BIT(clients_unserved) | HARM_BIT(client_outage) |
+                                    HARM_BIT(requests_failed) | HARM_BIT(backlog);
 }
 
 static bool read_any_format(struct baseline *baseline, struct baseline_source *source)
@@ -131,6 +137,8 @@ static bool read_any_format(struct baseline *baseline, struct baseline_source *s
                        : read_binary_baseline(baseline, source, format);
     if (is_read && format <= 3)
         migrate_format_3(baseline);
+    if (is_read && format <= 4)
+        migrate_format_4(baseline);
     return is_read;
 }
 

@@ -72,7 +72,9 @@ static void add_run(struct store *store, const struct result *result)
     bind_harms(run, 11, result->expected, result->outweighed);
     sqlite3_bind_int(run, 12, result->unjudged);
     sqlite3_bind_int(run, 13, result->judged);
-    bind_harms(run, 14, result->open, 0);
+    for (int i = 0; i < KEPT_LATENCIES; i++)
+        sqlite3_bind_double(run, 14 + i, result->latencies_ms[i]); /* NaN becomes null */
+    bind_harms(run, 16, result->open, 0);
     bind_values(run, STORE_RUN_FIXED + 1, result->values, store->columns->run_count);
     insert(store, run);
 }

@@ -6,7 +6,8 @@
 /* Each gives the rows of one format the meaning that they have in the next. A migration adds values
  * and marks unknown ones, but never blanks a stored value. */
 typedef bool migration(struct store *store);
-static migration *const migrations[STORE_FORMAT] = {[1] = migrate_format_1, [2] = migrate_format_2};
+static migration *const migrations[STORE_FORMAT] = {
+    [1] = migrate_format_1, [2] = migrate_format_2, [3] = migrate_format_3};
 
 /* Returns an SQL list of the table's columns that both stores have. */
 static const char *shared_columns(struct store *store, const char *table)

@@ -41,9 +41,13 @@ static bool adopt_origin(struct store *store)
                              " FROM part.sweep) WHERE NOT EXISTS (SELECT 1 FROM main.run)");
 }
 
-/* Of the same plan and program? The rows of sweep say it all. */
+/* Returns true if both have the same scenario, version and definitions. */
 static bool matches(struct store *store)
 {
+    bool is_old = store_has_row(
+        store, "SELECT 1 FROM part.unknown WHERE name = '" UNKNOWN_TODAYS_FIGURES "'");
+    if (is_old != store_has_old_figures(store) && store_has_row(store, "SELECT 1 FROM main.run"))
+        return false;
     return store_has_row(store, "SELECT 1 FROM main.sweep JOIN part.sweep "
                                 "USING (digest, raftsim, trace_version)");
 }

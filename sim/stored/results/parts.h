@@ -8,7 +8,7 @@
 #include "sim/observe/pool/columns.h"
 
 /* Columns of a table before those of metrics. */
-enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_ASKED = 5 };
+enum { STORE_RUN_FIXED = 16, STORE_EPISODE_FIXED = 8, STORE_ASKED = 5 };
 
 struct store {
     sqlite3 *handle;
@@ -32,7 +32,7 @@ struct store {
 
 /* STORE_FORMAT rises whenever a column or its meaning changes; import.c has a migration from each
  * earlier number. */
-enum { STORE_APPLICATION = 0x72667369, STORE_FORMAT = 3 };
+enum { STORE_APPLICATION = 0x72667369, STORE_FORMAT = 4 };
 /* The columns of the table `sweep` that say what ran, and in which raftsim. */
 #define SWEEP_ORIGIN "plan, settings, digest, raftsim, trace_version, defaults"
 /* The tables, with a comment for each column. */
@@ -80,6 +80,7 @@ bool store_import(struct store *store, const char *path, int format);
 /* Each completes the rows that were copied from `part`, a file of that format or an earlier one. */
 bool migrate_format_1(struct store *store);
 bool migrate_format_2(struct store *store);
+bool migrate_format_3(struct store *store);
 
 /* ---- unknown.c ---- */
 
@@ -87,6 +88,7 @@ bool migrate_format_2(struct store *store);
 #define UNKNOWN_HARMS "harms"
 #define UNKNOWN_FIRED_FAULTS "fired faults"
 #define UNKNOWN_STUCK_LEADERS "stuck leaders"
+#define UNKNOWN_TODAYS_FIGURES "availability and clients as format 4 defines them"
 /* Adds one of those names, or a metric's column, such as "run.data.lost", to the table `unknown`.
  */
 bool store_mark_unknown(struct store *store, const char *name);

@@ -149,7 +149,8 @@ static void pack_stored_run(struct scan *scan, sqlite3_stmt *row)
         .expected = harms_read(store_text(row, 10)),
         .unjudged = column_as_u64(row, 11),
         .judged = column_as_u64(row, 12),
-        .open = harms_read(store_text(row, 13))};
+        .latencies_ms = {column_as_double(row, 13), column_as_double(row, 14)},
+        .open = harms_read(store_text(row, 15))};
     pack_outages_and_samples(scan, &run);
     run.values = columns_as_doubles(scan, row, STORE_RUN_FIXED, columns->run_count);
     result_judge_harms(columns, &run);

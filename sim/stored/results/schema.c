@@ -30,6 +30,7 @@ static const char head[] =
     "  expected_harms TEXT, -- those of them that the scenario expects\n"
     "  unjudged INTEGER, -- 1: it passed, but a fault never fired or the model is wrong\n"
     "  judged INTEGER, -- 1: its liveness held or was absent; 0: no leader was required\n"
+    "  latency_p50_ms REAL, latency_p99_ms REAL, -- of request.latency_ms; Inf: a failed request\n"
     "  open_states TEXT, -- named as harms: what had not ended when its metrics were taken\n";
 
 static const char episode[] =

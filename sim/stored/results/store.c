@@ -142,11 +142,16 @@ static bool check_writable(struct store *store, int format, struct error *error)
     return ok;
 }
 
+bool store_has_old_figures(const struct store *store)
+{
+    return store->unknown.old_figures;
+}
+
 bool store_check_own_version(struct store *store, struct error *error)
 {
     sqlite3_stmt *row = store_prepare(store, "SELECT raftsim, trace_version FROM sweep");
     bool has_row = store_step(store, row);
-    bool is_own = has_row && is_this_version(store_text(row, 0)) &&
+    bool is_own = has_row && !store_has_old_figures(store) && is_this_version(store_text(row, 0)) &&
                   sqlite3_column_int(row, 1) == TRACE_HASH_VERSION;
     if (!is_own)
         refuse_other_version(store, has_row ? store_text(row, 0) : RAFTSIM_VERSION, error);

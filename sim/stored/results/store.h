@@ -26,6 +26,8 @@ enum store_end store_open_to_read(struct store **store, const char *path,
 /* Refuses a file with runs of another version of raftsim. Call it before a sweep reuses or extends
  * the file: two versions may run or measure the same seed differently. */
 bool store_check_own_version(struct store *store, struct error *error);
+/* As in struct unknown_values. Such runs must not be pooled with others. */
+bool store_has_old_figures(const struct store *store);
 /* Did an executable with the same bytes as this one make all of its runs? */
 bool store_is_of_this_executable(struct store *store);
 /* Saves what is left; the file is then complete in itself. */

@@ -41,6 +41,7 @@ static void note_unknown(struct store *store, const char *name)
     unknown->harms |= strcmp(name, UNKNOWN_HARMS) == 0;
     unknown->fired_faults |= strcmp(name, UNKNOWN_FIRED_FAULTS) == 0;
     unknown->stuck_leaders |= strcmp(name, UNKNOWN_STUCK_LEADERS) == 0;
+    unknown->old_figures |= strcmp(name, UNKNOWN_TODAYS_FIGURES) == 0;
     for (enum metric_kind kind = 0; kind <= METRIC_PARTITION; kind++)
         for (uint32_t i = 0; i < columns_count(store->columns, kind); i++) {
             const struct column *column = column_at(store->columns, kind, i);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/stored/origin.h"
+
 const char *baseline_path(const char *scenario)
 {
     size_t size = strlen(scenario) - (ends_with(scenario, ".json") ? strlen(".json") : 0);
@@ -74,6 +76,17 @@ struct criteria baseline_criteria(const struct baseline *baseline, struct runs *
     if (end_of_phases(baseline))
         criteria_add_defaults(&criteria, runs, leading);
     return criteria;
+}
+
+struct criteria baseline_saved_criteria(const struct baseline *baseline, const struct criteria *all)
+{
+    struct criteria saved = *all;
+    saved.count = 0;
+    for (const struct chosen_criterion *one = all->items; one < all->items + all->count; one++)
+        if (one->metric < baseline->kept_count &&
+            !(baseline->has_old_figures && metric_was_redefined(baseline->kept[one->metric])))
+            saved.items[saved.count++] = *one;
+    return saved;
 }
 
 void baseline_ask(const struct baseline *baseline, struct runs *runs, uint32_t *metrics)

@@ -93,7 +93,7 @@ static void write_changes(const struct baseline_check *check, enum rating rating
 static const char *missing_data_note(const struct baseline_check *check)
 {
     struct strs names = {0};
-    for (uint32_t lacks = check->runs->sides[SAVED_VALUES].lacks; lacks; lacks &= lacks - 1)
+    for (uint32_t lacks = check->unsaved_harms; lacks; lacks &= lacks - 1)
         strs_add(&names, harm_row_name((uint32_t)__builtin_ctz(lacks)));
     return IF(names.count, "the baseline lacks %s, %s",
               names.count < HARM_ROWS ? strs_join(names, ", ")

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/object.h"
+#include "sim/stored/origin.h"
 #include "sim/study/baseline/baseline.h"
 
 _Static_assert((int)FIGURE_MEAN == CHANGE_MEAN, "a baseline shows each statistic that is judged");
@@ -34,7 +35,9 @@ struct baseline_summary baseline_summarise(const char *path)
     struct baseline_summary summary = {.is_read = is_read,
                                        .first = baseline.first,
                                        .last = baseline.last,
-                                       .lacks = baseline.unknown_outcomes};
+                                       .lacks = baseline.unknown_outcomes,
+                                       .redefined_harms = baseline.redefined_outcomes,
+                                       .has_old_figures = baseline.has_old_figures};
     for (uint32_t i = 0; is_read && i < baseline.kept_count; i++)
         if (is_judged(&baseline, baseline.kept[i]))
             summary.metrics[summary.metric_count++] = summarise_metric(&baseline, baseline.kept[i]);
@@ -55,14 +58,21 @@ static const struct summary_metric *find_metric(const struct baseline_summary *s
     return NULL;
 }
 
-/* Lists the metrics of both files, the new one's first. */
-static struct strs metrics_of(const struct baseline_replacement *replacement)
+/* Lists the metrics of both files, the new one's first: either those that the files define alike,
+ * or the others. */
+static struct strs metrics_of(const struct baseline_replacement *replacement, bool alike)
 {
+    const struct baseline_summary *const files[] = {&replacement->now, &replacement->old};
+    bool may_differ = files[0]->has_old_figures != files[1]->has_old_figures;
     struct strs names = {0};
-    for (uint32_t i = 0; i < replacement->now.metric_count; i++)
-        strs_add(&names, replacement->now.metrics[i].name);
-    for (uint32_t i = 0; i < replacement->old.metric_count; i++)
-        strs_add_once(&names, replacement->old.metrics[i].name);
+    for (size_t file = 0; file < countof(files); file++)
+        for (uint32_t i = 0; i < files[file]->metric_count; i++) {
+            const char *name = files[file]->metrics[i].name;
+            bool differs =
+                may_differ && metric_was_redefined(name) && find_metric(files[!file], name);
+            if (differs != alike)
+                strs_add_once(&names, name);
+        }
     return names;
 }
 
@@ -87,6 +97,11 @@ static bool has_harm_changed(const struct baseline_replacement *replacement, uin
 {
     const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
     return old->harms[row] * seed_count(now) != now->harms[row] * seed_count(old);
+}
+
+static bool is_harm_redefined(const struct baseline_replacement *replacement, uint32_t row)
+{
+    return (replacement->old.redefined_harms ^ replacement->now.redefined_harms) >> row & 1;
 }
 
 static const char *figure_text(const struct baseline_summary *file, const char *metric,
@@ -126,24 +141,29 @@ void baseline_write_replacement(const struct baseline_replacement *replacement, 
     const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
     if (!old->is_read || !now->is_read)
         return;
-    const struct strs metrics = metrics_of(replacement);
+    const struct strs metrics = metrics_of(replacement, true);
     struct strs results = {0};
     for (size_t i = 0; i < metrics.count; i++)
         strs_add(&results, metric_change_text(replacement, metrics.items[i]));
     for (uint32_t row = 0; row < HARM_ROWS; row++)
-        strs_add(&results, IF(has_harm_changed(replacement, row), "%s: %s → %s of %s",
-                              row == HARM_data_lost ? "acknowledged data destroyed or offline"
-                                                    : harm_row_title(row),
-                              old->lacks >> row & 1 ? "not recorded"
-                                                    : str("%s of %s", str_count(old->harms[row]),
-                                                          str_counted(seed_count(old), "run")),
-                              str_count(now->harms[row]), str_count(seed_count(now))));
+        strs_add(&results,
+                 IF(has_harm_changed(replacement, row), "%s: %s → %s of %s%s",
+                    row == HARM_data_lost ? "acknowledged data destroyed or offline"
+                                          : harm_row_title(row),
+                    old->lacks >> row & 1 ? "not recorded"
+                                          : str("%s of %s", str_count(old->harms[row]),
+                                                str_counted(seed_count(old), "run")),
+                    str_count(now->harms[row]), str_count(seed_count(now)),
+                    IF(is_harm_redefined(replacement, row), " (its definition changed)")));
+    const struct strs redefined = metrics_of(replacement, false);
     doc_print(doc, "    Compared with the baseline that it replaces:\n");
     baseline_write_edits(replacement->edits, doc);
     if (old->first != now->first || old->last != now->last)
         doc_print(doc, "    change  seeds: %s → %s\n", seeds_text(old), seeds_text(now));
     if (!results.count)
         strs_add(&results, "no figure or harm changed by more than rounding");
+    strs_add(&results, IF(redefined.count, "not compared, because the definition changed: %s",
+                          strs_join(redefined, ", ")));
     for (size_t i = 0; i < results.count; i++)
         DOC_SAY(doc, results.items[i], .label = "    result", .indent = 12);
 }
@@ -153,7 +173,7 @@ cJSON *baseline_replacement_to_json(const struct baseline_replacement *replaceme
     const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
     if (!old->is_read || !now->is_read)
         return cJSON_CreateNull();
-    const struct strs metrics = metrics_of(replacement);
+    const struct strs metrics = metrics_of(replacement, true);
     cJSON *results = cJSON_CreateArray(), *harms = cJSON_CreateArray();
     for (size_t i = 0; i < metrics.count; i++)
         for (enum figure_id figure = 0; figure < FIGURES; figure++) {

@@ -5,11 +5,7 @@
 /* Returns the most important significant change in a harm or a saved metric, if there is one. */
 static const char *main_effect(const struct baseline_check *check, uint32_t side)
 {
-    struct criteria saved = check->criteria;
-    saved.count = 0;
-    for (uint32_t i = 0; i < check->criteria.count; i++)
-        if (check->criteria.items[i].metric < check->baseline.kept_count)
-            saved.items[saved.count++] = check->criteria.items[i];
+    const struct criteria saved = baseline_saved_criteria(&check->baseline, &check->criteria);
     if (!saved.count)
         return "";
     struct change_verdict effect = judge_change(&(struct change_request){
@@ -35,7 +31,8 @@ void baseline_describe_upgrade(struct baseline_check *check, uint32_t side, bool
     const char *change =
         IF(*effect || !reproduced,
            "%s changed the saved scenario's results%s. That does not count as a regression.", cause,
-           *effect ? str(": %s", effect) : ", but not significantly");
+           *effect ? str(": %s", effect)
+                   : IF(!check->baseline.has_old_figures, ", but not significantly"));
     const char *words = SENTENCES(baseline_defaults_text(check), change);
     if (*words)
         text_add(&check->upgrade, "%s Save the baseline again to remove this warning.", words);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/show/clients.h"
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/setup.h"
@@ -79,7 +80,7 @@ static struct web_number wait_on_card(const struct results *results)
 {
     if (!results->waits.count)
         return (struct web_number){"none", "no wait was measured"};
-    return (struct web_number){result_time_text(results->waits.p50), results_wait_caption(results)};
+    return (struct web_number){result_time_text(results->waits.p50), clients_wait_caption(results)};
 }
 
 /* A verdict on the failover must not hide that clients were out of service for much longer. */
@@ -194,7 +195,7 @@ void add_result_cards(const struct subject *subject, const struct web_tile *quot
         wait.numbers[side] = wait_on_card(side ? b : a);
     }
     if (a->waits.count || b->waits.count)
-        wait.title = results_wait_name(a->producers ? b : a);
+        wait.title = clients_wait_name(a->producers ? b : a);
     wait.is_caution = count == 1 && waits_far_beyond_failover(a);
     if (wait.is_caution)
         wait.numbers[0].label =

@@ -1,9 +1,9 @@
-/* Prints the convergence, term churn and failover of A (the original scenario) and B (the changed
- * one) in one table. */
+/* Prints the results of A (the original scenario) and B (the changed one) in one table. */
 #include <string.h>
 
 #include "sim/base/paths.h"
 #include "sim/base/share.h"
+#include "sim/show/clients.h"
 #include "sim/study/compare/cards.h"
 #include "sim/study/compare/figures.h"
 
@@ -25,20 +25,10 @@ static void add_row(struct side_by_side *table, const char *what, const char *a,
     table->name = "";
 }
 
-static const char *time_text(struct result_time time)
-{
-    const char *least = time.known && time.at_least ? ">=" : "";
-    time.at_least = time.until_repaired = false;
-    return str("%s%s", least, result_time_text(time));
-}
-
 /* Returns p50, p99 and maximum, or "none" if `times` is NULL or empty. */
 static const char *times_text(const struct result_times *times, bool has_p99)
 {
-    if (!times || !times->count)
-        return "none";
-    return JOIN(", ", time_text(times->p50), has_p99 ? time_text(times->p99) : "",
-                time_text(times->longest));
+    return times && times->count ? result_times_cell(times, has_p99) : "none";
 }
 
 static const char *mean_per_run_text(const struct results *results, struct result_count count)
@@ -142,6 +132,18 @@ static void add_failover_rows(struct side_by_side *table, bool partitions)
         }
 }
 
+static void add_client_rows(struct side_by_side *table)
+{
+    struct client_row a[CLIENT_ROWS], b[CLIENT_ROWS];
+    clients_rows(table->sides[0], table->has_p99, a);
+    clients_rows(table->sides[1], table->has_p99, b);
+    table->name = RESULT_CLIENTS_NAME;
+    for (size_t i = 0; i < CLIENT_ROWS; i++)
+        if (*a[i].value || *b[i].value)
+            add_row(table, (table->sides[0]->producers ? b : a)[i].name,
+                    *a[i].value ? a[i].value : "-", *b[i].value ? b[i].value : "-");
+}
+
 /* Adds a row for the harm or metric that the report's opening verdict names. An objective gets no
  * row, because the report lists objectives above this table. */
 static void add_headline_row(const struct compare_report *report, struct grid *grid)
@@ -185,13 +187,7 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
     add_failover_rows(&table, false);
     if (*table.name)
         add_row(&table, "no leader was lost", "none", "none");
-    bool has_waits = a->waits.count || b->waits.count;
-    if (has_waits)
-        add_row(&table, a->producers && b->producers ? "producers waited" : "clients waited",
-                times_text(&a->waits, has_p99), times_text(&b->waits, has_p99));
-    if (has_waits && a->failed_share.number + b->failed_share.number != 0)
-        add_row(&table, "requests failed", result_share_text(a->failed_share),
-                result_share_text(b->failed_share));
+    add_client_rows(&table);
     doc_grid(doc, &table.grid);
 }
 

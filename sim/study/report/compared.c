@@ -22,13 +22,17 @@ static void add_source(const struct study *study, const struct source *source,
     GRID_CELL(grid, results_main_failover(results)
                         ? result_time_text(results_longest_failover(results))
                         : "none");
-    GRID_CELL(grid, result_time_text(results->waits.longest));
+    bool is_alike = study_shares_definitions(study, sweep);
+    GRID_CELL(grid, is_alike ? result_time_text(results->waits.longest) : "not comparable");
     GRID_CELL(grid, source == &study->own
                         ? "this scenario"
                         : plan_difference(&study->own.scenario, &source->scenario));
     bool harmless = !sweep_harms(sweep) && !sweep->harms_unknown;
-    GRID_CELL(grid, harmless ? "none" : sweep_harms_text(sweep),
-              .paint = harmless ? PAINT_GOOD : PAINT_WARN);
+    GRID_CELL(
+        grid,
+        str("%s%s", harmless ? "none" : sweep_harms_text(sweep),
+            IF(!is_alike && sweep->scenario->client_count, " (by the rules of another version)")),
+        .paint = harmless ? PAINT_GOOD : PAINT_WARN);
 }
 
 void part_compared(const struct report_page *report_page, struct doc *doc)

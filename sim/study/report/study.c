@@ -105,6 +105,22 @@ static const struct source *without(const struct study *study)
     return NULL;
 }
 
+bool study_shares_definitions(const struct study *study, const struct sweep *other)
+{
+    return study->sweep.has_old_figures == other->has_old_figures;
+}
+
+static bool check_same_definitions(const struct study *study, struct error *error)
+{
+    for (uint32_t i = 0; i < study->other_count; i++)
+        if (!study_shares_definitions(study, &study->others[i].sweep))
+            return refuse(error,
+                          "cannot compare with %s, whose version of raftsim defines " RESULTS_WAIT
+                          " differently; repeat the older sweep",
+                          study->others[i].path);
+    return true;
+}
+
 bool study_compare(struct study *study, struct error *error)
 {
     const struct group *group = study_main_group(study);
@@ -119,7 +135,7 @@ bool study_compare(struct study *study, struct error *error)
     study->compared_words = "longest client wait of each run";
     if (strcmp(group->name, COLD_START_GROUP) == 0 && results->waits.count && !without(study) &&
         !is_about_cold_start(&(struct subject){0}, results, &study->own.scenario))
-        return true;
+        return check_same_definitions(study, error);
     study->compared = group->total->name;
     study->compared_words = group->words;
     if (!without(study))

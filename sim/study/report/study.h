@@ -84,6 +84,8 @@ const struct group *study_main_group(const struct study *study);
 /* Chooses what the others are compared by: outages of the main group, or all if some store has none
  * of that cause. False: a store has no outages at all. */
 bool study_compare(struct study *study, struct error *error);
+/* Returns false if the clients' figures and harms of `other` must not stand beside the study's. */
+bool study_shares_definitions(const struct study *study, const struct sweep *other);
 /* Chooses the subject, runs the worst seed again, and chooses the runs that get a picture: one with
  * each harm, one of each kind of failure, and those with the longest outages. The sweep must have
  * runs. */

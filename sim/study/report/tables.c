@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/show/clients.h"
 #include "sim/show/setup.h"
 #include "sim/study/compare/cards.h"
 #include "sim/study/report/parts.h"
@@ -89,6 +90,8 @@ static void add_all_times(const struct study *study, struct doc *doc)
               &results->waits);
     add_times(&grid, "First election, when the cluster starts", &results->cold_starts);
     doc_grid(doc, &grid);
+    const char *clients = clients_text(results);
+    DOC_SAY(doc, IF(*clients, RESULT_CLIENTS_NAME ": %s.", clients));
     const char *early_stop = describe_early_client_stop(study->sweep.scenario);
     DOC_SAY(doc, IF(results->waits.count && *early_stop, "About the wait: %s.", early_stop));
     uint64_t unconverged = results->raft.unconverged + results->partitions.unconverged;

@@ -6,6 +6,7 @@
 #include "sim/base/json.h"
 #include "sim/scenario/edits.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/clients.h"
 #include "sim/show/fault_words.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/terminal/page.h"
@@ -33,6 +34,7 @@ static struct findings case_findings(const struct suite_case *one)
                                       one->compared_with, one->change_words));
     if (one->kind != SUITE_OVERTAKEN)
         findings_add_caveat(&findings, overtaken_fault_warning(&one->objectives));
+    findings_add_caveat(&findings, clients_slow_request_text(&one->results, &one->objectives));
     if (one->kind == SUITE_AMBER)
         findings_add_caveat(&findings, IF(one->missed_elsewhere, "%s", one->missed_elsewhere));
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;

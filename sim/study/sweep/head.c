@@ -1,7 +1,9 @@
 /* Fills the head of a sweep, and of its report. */
 #include <inttypes.h>
 
+#include "sim/show/clients.h"
 #include "sim/show/terminal/page.h"
+#include "sim/stored/origin.h"
 #include "sim/study/sweep/example.h"
 #include "sim/study/sweep/page.h"
 
@@ -39,6 +41,16 @@ static void add_next_command(const struct sweep_report *report, const struct swe
     }
 }
 
+static const char *old_figures_caveat(const struct sweep *sweep)
+{
+    bool shows_any = sweep->scenario->client_count > 0;
+    for (uint32_t i = 0; i < sweep->objectives.count; i++)
+        shows_any |= metric_was_redefined(sweep->objectives.items[i].objective->metric);
+    return IF(shows_any && sweep->has_old_figures,
+              "the stored runs have earlier definitions of availability and of the clients' "
+              "figures; repeat the sweep for today's");
+}
+
 void sweep_print_head(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
@@ -52,6 +64,9 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc)
     findings_add_caveat(&head.findings, not_survived_example(sweep));
     findings_add_caveat(&head.findings, stopped_roll_example(sweep, HARM_step_unfinished));
     findings_add_caveat(&head.findings, stopped_roll_example(sweep, HARM_fault_not_fired));
+    findings_add_caveat(&head.findings,
+                        clients_slow_request_text(&sweep->results, &sweep->objectives));
+    findings_add_caveat(&head.findings, old_figures_caveat(sweep));
     objective_rows_add(&head.objectives, &sweep->objectives, NULL);
     add_next_command(report, &grounds, &head);
     head_print(&head, doc);

@@ -22,6 +22,7 @@ struct joining {
     struct map blocks; /* maps seed / BLOCK_SEEDS to the block's index in `seen` */
     struct seed_block *seen;
     size_t block_room;
+    bool has_old_figures; /* of the runs so far */
     bool two_runs;
     uint64_t seed; /* the first seed that gave two different runs */
 };
@@ -67,8 +68,14 @@ static enum join_end add_shard(struct joining *joining, const char *path, const 
     struct store *store;
     if (store_open_to_read(&store, path, joining->columns, error) != STORE_OPEN)
         return JOIN_REFUSED;
-    store_each_run(store, where, add_run_once, joining);
-    if (!store_close(store, error))
+    if (!joining->blocks.count)
+        joining->has_old_figures = store_has_old_figures(store);
+    bool fits = joining->has_old_figures == store_has_old_figures(store);
+    if (fits)
+        store_each_run(store, where, add_run_once, joining);
+    else
+        refuse(error, "%s contains runs from another version of raftsim", path);
+    if (!store_close(store, error) || !fits)
         return JOIN_REFUSED;
     if (!joining->two_runs)
         return JOINED;

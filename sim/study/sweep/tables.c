@@ -253,7 +253,6 @@ static void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
 {
     static const struct group_row rows[] = {
         {"longest outage", "partition.longest_outage_ms"},
-        {"produce p99", "produce.latency_p99_ms"},
         {"producer stall", "produce.stall_ms"},
         {"consumer stall", "consume.stall_ms"},
         {"offline", "partition.offline_ms"},

@@ -32,7 +32,7 @@ def phases_add_up(case: Case) -> Iterator[str]:
 @law()
 def availability_adds_up(case: Case) -> Iterator[str]:
     """`availability` is 1 less the Raft leader's listed outages as a share of the written duration, and at least 0.
-    Outages count up to the duration, as lengthened by waiting for a healthy cluster.
+    The cold start counts only if it lasts the whole time. Outages count up to the duration, as lengthened by waiting for a healthy cluster.
     reports/methods.md: "Waits for a healthy cluster postpone the end of `duration`, but shares and rates divide by the
     written one."
     """
@@ -41,7 +41,8 @@ def availability_adds_up(case: Case) -> Iterator[str]:
     require(lists_all_outages(result))
     end = duration + result.get("lengthened_ms", 0)
     down = min(duration, sum(min(end, row_end_ms(row)) - min(end, row["start_ms"])
-                             for row in result["outages"] if row["subject"] == "leader"))
+                             for row in result["outages"]
+                             if row["subject"] == "leader" and (row["cause"] != "start" or row_end_ms(row) >= end)))
     if abs(1 - down / duration - figure(result, "availability")) > 1e-6:  # JSON has six decimals.
         yield f"availability is {figure(result, 'availability')}, but the outages leave {1 - down / duration:.6f}"
 

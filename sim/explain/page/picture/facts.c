@@ -19,6 +19,7 @@
 #include "sim/observe/metrics/items.h"
 #include "sim/scenario/message_name.h"
 #include "sim/show/action_notes.h"
+#include "sim/show/clients.h"
 #include "sim/show/focus_limit.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
@@ -414,9 +415,9 @@ static void add_wait_box_json(const struct run *run, const struct results *resul
     if (results->waits.count)
         ADD_KEYS(tree,
                  KEY("wait",
-                     OBJECT(KEY("what", results_wait_name(results)),
+                     OBJECT(KEY("what", clients_wait_name(results)),
                             KEY("value", result_time_text(results->waits.longest)),
-                            KEY("caption", JOIN("; ", meaning, results_failures_text(results))))));
+                            KEY("caption", JOIN("; ", meaning, clients_failures_text(results))))));
 }
 
 cJSON *page_data_json(const struct page_source *source)
