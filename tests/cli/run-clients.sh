@@ -30,7 +30,7 @@ holds "  which are those of the result" json_has '[.objectives[].value] == [.res
 
 # ---- every command prints the same ----
 
-sweep=(sweep "$crash" --runs 5 --store "$folder/crash.db")
+sweep=(sweep "$crash" --runs 5 --set 'network.latency={"exponential": "2ms"}' --store "$folder/crash.db")
 "$program" "${sweep[@]}" >"$folder/out"
 holds "a sweep has the typical and the worst run" says_like "Clients [0-9]+ requests per run; .* typical latency: .* worst latency: .* client wait: p50"
 words=$(sed -n '/^Clients/,/^$/p' "$folder/out" | tr -s ' \n' ' ')
