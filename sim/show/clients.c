@@ -115,8 +115,8 @@ struct strs clients_lines(const struct results *results)
         latencies_text(requests->median.longest, requests->p99.longest, requests->slowest.longest);
     bool differ = strcmp(typical, worst) != 0;
     return STRS(counts_line(results),
-                IF(*typical, "%slatency: %s", IF(differ, "typical "), typical),
-                IF(differ, "worst latency: %s", worst), wait_line(results));
+                IF(*typical, "%s: %s", differ ? "typical" : "latency", typical),
+                IF(differ, "at worst: %s", worst), wait_line(results));
 }
 
 const char *clients_text(const struct results *results)

@@ -46,7 +46,7 @@ static const struct {
      MARK_ALL},
     {"partition*", SYMPTOMS_OF(PARTITION), MARK_WORST},
     {"data.lost produce.lost", SYMPTOMS_OF(LOSS), MARK_ALL},
-    {"client.failed_share produce.unknown", SYMPTOMS_OF(FAILURE), MARK_WORST},
+    {"client.failed_share request.failed* produce.unknown", SYMPTOMS_OF(FAILURE), MARK_WORST},
     {"consume.*", SYMPTOMS_OF(CONSUMER), MARK_WORST},
     {"client.wait_ms client.unserved_ms", SYMPTOMS_OF(CLIENT) | SYMPTOMS_OF(CONSUMER), MARK_WORST},
     {"client.outage_ms client.slowest_ms read.slowest_ms produce.stall* request.latency_ms",

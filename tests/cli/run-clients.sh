@@ -32,7 +32,7 @@ holds "  which are those of the result" json_has '[.objectives[].value] == [.res
 
 sweep=(sweep "$crash" --runs 5 --set 'network.latency={"exponential": "2ms"}' --store "$folder/crash.db")
 "$program" "${sweep[@]}" >"$folder/out"
-holds "a sweep has the typical and the worst run" says_like "Clients [0-9]+ requests per run; .* typical latency: .* worst latency: .* client wait: p50"
+holds "a sweep has the typical and the worst run" says_like "Clients [0-9]+ requests per run; .* typical: median .* at worst: median .* client wait: p50"
 words=$(sed -n '/^Clients/,/^$/p' "$folder/out" | tr -s ' \n' ' ')
 "$program" merge "$folder/crash.db" >"$folder/out"
 tells "  and so has its results file" "$words"

@@ -38,8 +38,9 @@ struct missed_limit missed_limit_of(const struct run *run, const struct subject 
         .is_clients_wait =
             !subject->check->window && strcmp(ref.metric->name, "client.wait_ms") == 0,
         .is_share = !subject->check->window &&
-                    metric_list_contains("client.failed_share availability leaderless_share",
-                                         ref.metric->name),
+                    metric_list_contains(
+                        "client.failed_share request.failed_share availability leaderless_share",
+                        ref.metric->name),
         .endless = ENDLESS_TIMES * fmax(most, fmax(subject->value.number, bound->number))};
 }
 

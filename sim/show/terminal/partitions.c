@@ -268,14 +268,6 @@ static void notes_rows(const struct partitions_page *table)
 
 /* ---- clients ---- */
 
-/* "p99 latency 8.11 s, including the cold start; longest stall after it 9.26 s" */
-static const char *waits_text(const struct page *page)
-{
-    struct value p99 = metric(page, "produce.latency_p99_ms");
-    return IF(p99.known, "p99 latency %s, including the cold start; longest stall after it %s",
-              str_span_ms(p99.number), str_span_ms(metric(page, "produce.stall_ms").number));
-}
-
 /* In a terminal, the words continue the title's line. */
 static void begin_section(struct doc *doc, const char *title, const char *words, enum paint paint)
 {
@@ -300,7 +292,6 @@ static void produce_row(const struct page *page)
             IF(conflicting, "two leaders stored different records at %s",
                str_counted(conflicting, "offset")),
             .indent = 2);
-    DOC_SAY(page->doc, waits_text(page), .indent = 2);
 }
 
 static void consume_row(const struct page *page)

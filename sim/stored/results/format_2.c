@@ -1,8 +1,7 @@
 /* Migrates format 2. Its runs could have "excused" harms: what clients suffered only because they
  * asked a faulty node. These warned and failed nothing, as expected harms do.
  *
- * Its client.failed_share includes the cold start. The values are kept, as upper bounds of today's.
- */
+ * Its client.failed_share includes the cold start. The values are kept. */
 #include "sim/stored/results/parts.h"
 #include "sim/stored/results/sql.h"
 

@@ -28,7 +28,7 @@ def removed_node_disrupts(scenario: Json, result: Json) -> bool:
 
 def with_tight_limits(case: Case, scenario: Json) -> Json:
     """Returns the scenario with objectives that its run only just misses. Waits get at least 1 s.
-    reports/methods.md: "A wait's limit is at least 1 s."
+    A silence's limit is never less.
     """
     metrics = case.run("unlimited", scenario)["metrics"]
     least_ms = dict.fromkeys(outage_metrics(scenario), 1) | dict.fromkeys(wait_metrics(scenario), 1000)
@@ -48,7 +48,7 @@ def newly_met(before: Json, after: Json) -> Iterator[str]:
 
 def has_absent_node(scenario: Json) -> bool:
     """Returns whether a node is gone at the end, or is no member. A client that asks it waits again and again.
-    reports/methods.md: "A rotating client keeps asking a faulty node"
+    reports/methods.md: "or if the node stays down after its repair"
     """
     return bool(actions_of(scenario) & {"destroy", "remove-node", "replace-node"})
 
