@@ -28,6 +28,7 @@ struct call {
     uint8_t outcome; /* enum call_outcome, as seen by the client */
     uint8_t answer;  /* enum call_outcome, as answered by the node; CALL_OPEN until then */
     uint8_t delay;   /* enum call_delay */
+    uint8_t result;  /* enum request_result: what the node's answer reports */
 };
 
 /* The calls of one client. They time out in the order in which they were sent, so the unanswered

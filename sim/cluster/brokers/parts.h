@@ -27,7 +27,9 @@ enum produce_answer {
     ANSWER_REQUEST,    /* no answer yet: it reaches the broker */
     ANSWER_ACKED,      /* the record is stored; the metadata has come */
     ANSWER_NOT_LEADER, /* the broker names the leader that it knows */
-    ANSWER_REFUSED,    /* too few in-sync replicas, a missing earlier record, or a timeout */
+    ANSWER_REFUSED,    /* any other error, such as a missing earlier record */
+    ANSWER_TOO_FEW,    /* too few replicas are in sync */
+    ANSWER_TIMED_OUT,  /* the followers did not fetch the record in time */
     ANSWER_NOTHING,    /* the connection broke */
     ANSWER_LOST,       /* without tcp: it is time to send again what a link has lost */
     ANSWER_DUE,        /* a back-off or a timeout of the client may have ended */

@@ -108,22 +108,23 @@ static struct event timer_event(const struct producer *producer, uint32_t broker
 
 /* Stores the record's outcome, and emits a trace event for it unless the record has acks=0. */
 static void set_and_trace_record_outcome(struct world *world, uint32_t record,
-                                         enum produce_outcome outcome, uint32_t broker)
+                                         enum request_result result, uint32_t broker)
 {
     struct produced *produced = record_of(world, record);
-    produced->outcome = (uint8_t)outcome;
-    if (produced->acks != ACKS_NONE && outcome != PRODUCE_ACKED)
+    bool ok = result == REQUEST_OK;
+    produced->outcome = ok ? PRODUCE_ACKED : PRODUCE_UNKNOWN;
+    if (produced->acks == ACKS_NONE)
+        return;
+    if (!ok)
         world_emit(world, (struct record){.kind = RECORD_REQUEST_FAILED,
+                                          .peer = broker,
                                           .index = produced->client,
                                           .value = record,
-                                          .detail = REQUEST_TIMEOUT});
-    if (produced->acks != ACKS_NONE)
-        world_emit(world,
-                   (struct record){.kind = outcome == PRODUCE_ACKED ? RECORD_ACKED
-                                                                    : RECORD_PRODUCE_GIVEN_UP,
-                                   .node = broker,
-                                   .index = produced->partition,
-                                   .value = record});
+                                          .detail = (uint8_t)result});
+    world_emit(world, (struct record){.kind = ok ? RECORD_ACKED : RECORD_PRODUCE_GIVEN_UP,
+                                      .node = ok ? broker : RAFT_NONE,
+                                      .index = produced->partition,
+                                      .value = record});
 }
 
 static uint32_t first_unsent_record(const struct world *world, uint32_t record)
@@ -136,7 +137,7 @@ static uint32_t first_unsent_record(const struct world *world, uint32_t record)
 /* Removes the partition's oldest queued record and sets its outcome. If it was the last record of
  * its batch, the batch's buffer space is freed. */
 static void finish_oldest_record(struct world *world, struct producer *producer,
-                                 struct record_queue *backlog, enum produce_outcome outcome,
+                                 struct record_queue *backlog, enum request_result result,
                                  uint32_t broker)
 {
     uint32_t record = backlog->oldest, next = record_of(world, record)->next;
@@ -146,7 +147,9 @@ static void finish_oldest_record(struct world *world, struct producer *producer,
     if (!next)
         backlog->batch_room = 0;
     producer->free_batches += !next || record_of(world, next)->opens_batch;
-    set_and_trace_record_outcome(world, record, outcome, broker);
+    if (!next || result == REQUEST_OK)
+        backlog->last_error = REQUEST_OK;
+    set_and_trace_record_outcome(world, record, result, broker);
 }
 
 static uint64_t oldest_record_expiry_ns(const struct world *world, const struct producer *producer,
@@ -291,7 +294,7 @@ static void append_blocked_records(struct world *world, struct producer *produce
                 return;
             }
             record_of(world, record)->next = 0;
-            set_and_trace_record_outcome(world, record, PRODUCE_UNKNOWN, RAFT_NONE);
+            set_and_trace_record_outcome(world, record, REQUEST_BUFFER_FULL, RAFT_NONE);
         }
         blocked->oldest = next;
         blocked->since_ns = world->state.now_ns;
@@ -323,7 +326,7 @@ static uint64_t add_batch_to_request(struct world *world, struct producer *produ
         backlog->batch_room = 0;
     backlog->unsent = first_unsent_record(world, record);
     while (producer->client.plan->acks == ACKS_NONE && backlog->oldest != record)
-        finish_oldest_record(world, producer, backlog, PRODUCE_ACKED, backlog->known.leader);
+        finish_oldest_record(world, producer, backlog, REQUEST_OK, backlog->known.leader);
     return bytes;
 }
 
@@ -468,24 +471,46 @@ struct blockage producer_blockage(const struct world *world, uint32_t record)
  * The partition backs off only if the broker had accepted the connection; a failed dial has its own
  * back-off. A NOT_LEADER answer also triggers a metadata refresh. */
 static void queue_record_for_retry(struct world *world, struct producer *producer, uint32_t record,
-                                   uint32_t broker, enum produce_answer answer)
+                                   uint32_t broker, enum request_result error)
 {
     const struct produced *produced = record_of(world, record);
     struct record_queue *backlog = backlog_of(producer, produced->partition);
     if (!backlog->unsent || record < backlog->unsent)
         backlog->unsent = record;
-    if (record == backlog->oldest && produced->attempts > producer->client.plan->retries)
-        finish_oldest_record(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
-    else if (record == backlog->oldest && backlog->known.leader == broker &&
-             producer->client.links[broker].greeted)
-        backlog->retry_ns =
-            world->state.now_ns +
-            client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, ++backlog->failures);
-    if (answer != ANSWER_NOT_LEADER)
+    if (error != REQUEST_REJECTED) /* which only follows from an earlier record's error */
+        backlog->last_error = (uint8_t)error;
+    if (record == backlog->oldest && produced->attempts > producer->client.plan->retries) {
+        finish_oldest_record(world, producer, backlog, error, broker);
+    } else {
+        world_emit(world, (struct record){.kind = RECORD_RETRIED,
+                                          .peer = broker,
+                                          .index = produced->client,
+                                          .value = record,
+                                          .detail = (uint8_t)error});
+        if (record == backlog->oldest && backlog->known.leader == broker &&
+            producer->client.links[broker].greeted)
+            backlog->retry_ns =
+                world->state.now_ns +
+                client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, ++backlog->failures);
+    }
+    if (error != REQUEST_NOT_LEADER)
         return;
     if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
         update_leader(producer, backlog, backlog->hinted);
     request_metadata_refresh(world, &producer->client);
+}
+
+/* Returns the error that ended an attempt at this broker. */
+static enum request_result error_of_attempt(const struct producer *producer, uint32_t broker,
+                                            enum produce_answer answer)
+{
+    if (answer == ANSWER_NOTHING)
+        return producer->pipelines[broker].timed_out ? REQUEST_TIMEOUT : REQUEST_NO_CONNECTION;
+    if (answer == ANSWER_NOT_LEADER)
+        return REQUEST_NOT_LEADER;
+    if (answer == ANSWER_TOO_FEW)
+        return REQUEST_TOO_FEW_REPLICAS;
+    return answer == ANSWER_TIMED_OUT ? REQUEST_TIMEOUT : REQUEST_REJECTED;
 }
 
 /* Handles the end of one attempt to send a record. After a refusal or a lost connection, the record
@@ -509,10 +534,11 @@ static void finish_send_attempt(struct world *world, struct producer *producer, 
                                           .value = record});
     if (answer == ANSWER_ACKED) {
         while (backlog->oldest && backlog->oldest <= record)
-            finish_oldest_record(world, producer, backlog, PRODUCE_ACKED, broker);
+            finish_oldest_record(world, producer, backlog, REQUEST_OK, broker);
         backlog->failures = 0;
     } else if (pending) {
-        queue_record_for_retry(world, producer, record, broker, answer);
+        queue_record_for_retry(world, producer, record, broker,
+                               error_of_attempt(producer, broker, answer));
     }
     reschedule_backlog(world, producer, backlog);
 }
@@ -541,6 +567,9 @@ static void complete_request(struct world *world, struct producer *producer, uin
 static void fail_all_requests(struct world *world, struct producer *producer, uint32_t broker)
 {
     struct broker_link *link = &producer->client.links[broker];
+    struct pipeline *pipeline = &producer->pipelines[broker];
+    uint64_t deadline_ns = pipeline->requests[0].sent_ns + producer->client.plan->timeout_ns;
+    pipeline->timed_out = link->greeted && deadline_ns <= world->state.now_ns;
     while (link->requests > 0)
         complete_request(world, producer, broker, false);
     while (link->answered < link->sent)
@@ -643,6 +672,15 @@ static bool on_connection_timer(const struct world *world, struct producer *prod
            is_sender_polling(world, producer);
 }
 
+/* Returns why the partition's oldest record has expired. A record that was never sent has waited
+ * for those before it, and so has their error. */
+static enum request_result error_at_expiry(const struct record_queue *backlog)
+{
+    if (!backlog->known.leader)
+        return REQUEST_NO_LEADER;
+    return backlog->last_error == REQUEST_OK ? REQUEST_TIMEOUT : backlog->last_error;
+}
+
 /* Gives up the partition's expired records. Returns true if the sender wakes, because a batch has
  * expired or a back-off has ended. */
 static bool on_backlog_timer(struct world *world, struct producer *producer,
@@ -651,7 +689,7 @@ static bool on_backlog_timer(struct world *world, struct producer *producer,
     bool wakes = backlog->retry_ns == world->state.now_ns;
     while (oldest_record_expiry_ns(world, producer, backlog) <= world->state.now_ns) {
         wakes |= record_of(world, backlog->oldest)->opens_batch;
-        finish_oldest_record(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
+        finish_oldest_record(world, producer, backlog, error_at_expiry(backlog), RAFT_NONE);
     }
     reschedule_backlog(world, producer, backlog);
     return wakes;

@@ -41,6 +41,7 @@ struct record_queue {
     uint32_t newest_batch;   /* the first record of the newest batch */
     uint32_t batch_room;     /* bytes left in the newest batch; 0 once the batch is sent */
     uint32_t failures;       /* failures since the last acknowledgement */
+    uint8_t last_error;      /* enum request_result; REQUEST_OK after an acknowledgement */
     bool ready;              /* the queue is in the ready list of its leader's pipeline */
     struct record_queue *next_ready;
     uint64_t retry_ns;              /* end of the back-off */
@@ -65,7 +66,8 @@ struct pipeline {
     struct record_queue *first_ready, *last_ready; /* partitions with a batch to send, in turn */
     uint64_t timer_ns; /* time of the next ANSWER_DUE event, or NS_MAX */
     struct delayed_produce delayed;
-    bool broken; /* the broker's process exited with these requests in flight */
+    bool broken;    /* the broker's process exited with these requests in flight */
+    bool timed_out; /* the connection was last closed because its oldest request had timed out */
 };
 
 /* The records that wait for room in the buffer, linked by produced.next. The application has one

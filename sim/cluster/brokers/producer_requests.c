@@ -225,7 +225,7 @@ void pipeline_on_broker_timer(struct world *world, struct producer *producer, st
     const struct request *request = handled_request(producer, broker);
     for (uint32_t record = request ? request->awaited : 0; record;
          record = record_of(world, record)->with)
-        producer_answer(world, record, broker, ANSWER_REFUSED);
+        producer_answer(world, record, broker, ANSWER_TIMED_OUT);
     for (size_t i = 0; i < delayed->unread_count; i++)
         if (record_of(world, delayed->unread[i])->outcome == PRODUCE_PENDING)
             handle_record(world, node, delayed->unread[i]);

@@ -422,8 +422,9 @@ void replica_produce(struct world *world, struct node *node, uint32_t record)
     bool overtakes = produced.after && produced.acks != ACKS_NONE &&
                      !find_record(world, replica, produced.after);
     bool needs_isr = world->state.brokers->rules->epochs && produced.acks == ACKS_ALL;
-    if (overtakes || (needs_isr && !enough_in_sync(world, node, replica))) {
-        producer_answer(world, record, node->state.id, ANSWER_REFUSED);
+    bool too_few = needs_isr && !enough_in_sync(world, node, replica);
+    if (overtakes || too_few) {
+        producer_answer(world, record, node->state.id, too_few ? ANSWER_TOO_FEW : ANSWER_REFUSED);
         return;
     }
     uint64_t end = store(world, node, replica, record);

@@ -286,7 +286,8 @@ static void read(struct world *world, uint32_t client)
 }
 
 /* Ends an attempt. Only a refused call is retried, because any other may have taken effect. */
-static void end(struct world *world, uint64_t id, enum call_outcome outcome)
+static void end(struct world *world, uint64_t id, enum call_outcome outcome,
+                enum request_result result)
 {
     struct call *call = call_at(&world->state, id);
     const struct client_plan *plan = plan_of(world, call->client);
@@ -294,17 +295,16 @@ static void end(struct world *world, uint64_t id, enum call_outcome outcome)
         client_note_answer(world, call);
     if (plan->listens)
         client_learns(world, call, outcome);
-    if (outcome == CALL_REFUSED && retry(world, id))
+    const struct record failure = {
+        .peer = call->to, .index = call->client, .detail = (uint8_t)result};
+    if (outcome == CALL_REFUSED && retry(world, id)) {
+        emit_call(world, RECORD_RETRIED, id, failure);
         return;
+    }
     bool ok = outcome == CALL_OK;
     call->outcome = (uint8_t)outcome;
     if (!ok)
-        world_emit(world, (struct record){.kind = RECORD_REQUEST_FAILED,
-                                          .peer = call->to,
-                                          .index = call->client,
-                                          .value = id,
-                                          .detail = outcome == CALL_REFUSED ? REQUEST_REJECTED
-                                                                            : REQUEST_TIMEOUT});
+        emit_call(world, RECORD_REQUEST_FAILED, id, failure);
     emit_call(world, RECORD_ANSWERED, id,
               (struct record){
                   .peer = call->node,
@@ -329,7 +329,8 @@ static void look_for_late(struct world *world, uint32_t client)
         if (call->kind == CALL_READ && !plan_of(world, client)->listens &&
             !client_ignores_timeout(world, call))
             world->clients[client - 1].believed = RAFT_NONE;
-        end(world, id, CALL_UNKNOWN);
+        end(world, id, CALL_UNKNOWN,
+            call->delay == CALL_AWAITS_CONNECTION ? REQUEST_NO_CONNECTION : REQUEST_TIMEOUT);
     }
     watch(world, client);
 }
@@ -341,7 +342,7 @@ static void ping(struct world *world, uint32_t client, uint32_t node)
     for (size_t i = caller->first; step.closes && i < caller->count; i++) {
         const struct call *call = call_at(&world->state, caller->open[i]);
         if (call->outcome == CALL_OPEN && call->to == node && call->delay == CALL_NOT_DELAYED)
-            end(world, caller->open[i], CALL_UNKNOWN);
+            end(world, caller->open[i], CALL_UNKNOWN, REQUEST_NO_CONNECTION);
     }
     schedule_ping(world, client, node, step.next_ns);
 }
@@ -356,7 +357,25 @@ static void hear(struct world *world, uint64_t id)
         return;
     if (call->kind == CALL_READ && !plan_of(world, call->client)->listens)
         world->clients[call->client - 1].believed = call->hint;
-    end(world, id, call->answer);
+    end(world, id, call->answer, call->result);
+}
+
+/* Returns the error with which a running node refuses a call. */
+static enum request_result refusal_by(const struct node *node)
+{
+    if (node->state.role == RAFT_LEADER)
+        return REQUEST_REJECTED;
+    return node->lead ? REQUEST_NOT_LEADER : REQUEST_NO_LEADER;
+}
+
+/* A real client reports only an outcome, so the kind of failure is inferred from the node. */
+static enum request_result live_result(const struct node *node, enum call_outcome outcome)
+{
+    if (outcome == CALL_OK)
+        return REQUEST_OK;
+    if (!node_takes_clients(node) && !node->unpowered)
+        return REQUEST_NO_CONNECTION;
+    return outcome == CALL_REFUSED ? refusal_by(node) : REQUEST_TIMEOUT;
 }
 
 void call_answered(struct world *world, uint64_t id, enum call_outcome outcome)
@@ -370,7 +389,7 @@ void call_answered(struct world *world, uint64_t id, enum call_outcome outcome)
     call->node = call->to;
     call->hint = world->nodes[call->to].lead;
     call->answer = (uint8_t)outcome;
-    end(world, id, outcome);
+    end(world, id, outcome, live_result(&world->nodes[call->to], outcome));
 }
 
 /* ---- at the node ---- */
@@ -394,9 +413,11 @@ bool call_held(struct world *world, const struct node *node, const struct event 
 }
 
 /* The client hears of it later, if the answer arrives. */
-static void answer(struct world *world, struct call *call, uint64_t id, enum call_outcome outcome)
+static void answer(struct world *world, struct call *call, uint64_t id, enum call_outcome outcome,
+                   enum request_result result)
 {
     must(call->answer == CALL_OPEN);
+    call->result = (uint8_t)result;
     call->answer = (uint8_t)outcome;
     client_carry(
         world, call->client,
@@ -415,7 +436,7 @@ static void serve_with(struct world *world, const struct node *node, uint64_t id
                               .term = node->state.term,
                               .index = prefix_length(&world->state.calls->prefixes, prefix),
                               .detail = call->kind});
-    answer(world, call, id, CALL_OK);
+    answer(world, call, id, CALL_OK, REQUEST_OK);
 }
 
 static void serve(struct world *world, struct node *node, uint64_t id, bool refused)
@@ -428,7 +449,7 @@ static void serve(struct world *world, struct node *node, uint64_t id, bool refu
     }
     call->hint = node->lead;
     call->prefix = 0;
-    answer(world, call, id, CALL_REFUSED);
+    answer(world, call, id, CALL_REFUSED, refusal_by(node));
 }
 
 /* Is it this node, as it now runs, that owes an answer? */
@@ -439,14 +460,15 @@ static bool owes(const struct node *node, const struct call *call)
 }
 
 /* A machine without the node refuses connections, so that a client that listens knows at once that
- * its call was not taken. */
+ * its call was not taken. A running node turns a call away if it cannot reach a working leader. */
 void call_turned_away(struct world *world, const struct node *node, uint64_t id)
 {
     struct call *call = call_at(&world->state, id);
     if (!call->client || !plan_of(world, call->client)->listens)
         return;
     call->node = node->state.id;
-    answer(world, call, id, CALL_REFUSED);
+    answer(world, call, id, CALL_REFUSED,
+           node_takes_clients(node) ? REQUEST_NO_LEADER : REQUEST_NO_CONNECTION);
 }
 
 /* Open calls of one client, at most as many as have not expired. */
@@ -456,7 +478,7 @@ static void close_connection(struct world *world, const struct node *node, uint3
     for (size_t i = caller->first; i < caller->count; i++) {
         struct call *call = call_at(&world->state, caller->open[i]);
         if (call->outcome == CALL_OPEN && owes(node, call))
-            answer(world, call, caller->open[i], CALL_UNKNOWN);
+            answer(world, call, caller->open[i], CALL_UNKNOWN, REQUEST_NO_CONNECTION);
     }
 }
 
@@ -509,7 +531,7 @@ static void give_up(struct world *world, uint64_t id)
         attempt_age_ns(world, call) < request_limit_ns(&node->state.host, &node->state.options))
         return; /* this was the limit of an earlier attempt */
     call->hint = RAFT_NONE;
-    answer(world, call, id, CALL_UNKNOWN);
+    answer(world, call, id, CALL_UNKNOWN, REQUEST_TIMEOUT);
 }
 
 bool call_intercepted(struct world *world, struct node *node, uint64_t id)
@@ -716,7 +738,7 @@ void call_event(struct world *world, struct event *event)
         break;
     case CALL_FAILS:
         if (call_at(&world->state, event->number)->outcome == CALL_OPEN)
-            end(world, event->number, CALL_UNKNOWN);
+            end(world, event->number, CALL_UNKNOWN, REQUEST_NO_CONNECTION);
         break;
     case CALL_LATE:
         look_for_late(world, (uint32_t)event->number);

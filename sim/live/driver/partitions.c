@@ -64,11 +64,13 @@ void partitions_set_produce_outcome(struct live *live, uint64_t number, enum cal
     if (produced->outcome != PRODUCE_PENDING)
         return;
     produced->outcome = outcome == CALL_OK ? PRODUCE_ACKED : PRODUCE_UNKNOWN;
+    /* Kafka's producer gives a queued record up at its delivery timeout. */
+    enum request_result error = outcome == CALL_REFUSED ? REQUEST_REJECTED : REQUEST_TIMEOUT;
     if (outcome != CALL_OK)
         world_emit(live->world, (struct record){.kind = RECORD_REQUEST_FAILED,
                                                 .index = produced->client,
                                                 .value = number,
-                                                .detail = REQUEST_TIMEOUT});
+                                                .detail = (uint8_t)error});
     world_emit(live->world,
                (struct record){.kind = outcome == CALL_OK ? RECORD_ACKED : RECORD_PRODUCE_GIVEN_UP,
                                .index = produced->partition,

@@ -20,7 +20,8 @@ static const uint8_t *const evidence_only_kinds =
           RECORD_ACKED, RECORD_SERVED, RECORD_MACHINE_STARTED, RECORD_MACHINE_APPLIED,
           RECORD_APPLIED_BACK, RECORD_WRONG_VOTER, RECORD_CONSUMED);
 static const uint8_t *const ignored_kinds =
-    KINDS(RECORD_DUPLICATED, RECORD_LINKS, RECORD_EFFECTIVE, RECORD_END, RECORD_COMMAND_SENT);
+    KINDS(RECORD_DUPLICATED, RECORD_LINKS, RECORD_EFFECTIVE, RECORD_END, RECORD_COMMAND_SENT,
+          RECORD_CLIENT, RECORD_RETRIED, RECORD_REQUEST_FAILED);
 static const uint8_t *const message_kinds = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST);
 /* Trace events for routine traffic, which may be dropped in long runs. */
 static const uint8_t *const routine_kinds =

@@ -163,6 +163,48 @@ static void put_appended(struct line *line, const struct cluster_state *cluster,
     field_number(line, "produced", replica_record_at(replica, record->value)->record);
 }
 
+static void field_limit(struct line *line, const char *key, uint64_t ns)
+{
+    put_key(line, key);
+    if (ns == NS_MAX)
+        put(line, "null");
+    else
+        put_number(line, ns);
+}
+
+static void put_client(struct line *line, const struct scenario *scenario,
+                       const struct client_plan *plan)
+{
+    static const char *const kinds[] = {[CLIENT_PROPOSES] = "propose",
+                                        [CLIENT_PRODUCES] = "produce",
+                                        [CLIENT_READS] = "read",
+                                        [CLIENT_CONSUMES] = "consume"};
+    static const char *const acks[] = {[ACKS_NONE] = "0", [ACKS_LEADER] = "1", [ACKS_ALL] = "all"};
+    bool produces = plan->kind == CLIENT_PRODUCES;
+    bool replies = produces ? plan->acks != ACKS_NONE
+                            : plan->kind == CLIENT_CONSUMES || client_needs_replies(plan);
+    field_text(line, "kind", kinds[plan->kind]);
+    field_switch(line, "replies", replies);
+    field_limit(line, "timeout_ns", replies ? plan->timeout_ns : NS_MAX);
+    if (client_uses_topic(plan))
+        field_text(line, "topic", scenario->topic_names[plan->topic]);
+    if (produces) {
+        field_text(line, "acks", acks[plan->acks]);
+        field_limit(line, "give_up_ns", plan->give_up_ns);
+    }
+    if (produces || plan->kind == CLIENT_PROPOSES)
+        field_number(line, "every_ns", distribution_median(&plan->every));
+    if (plan->kind != CLIENT_READS) {
+        field_number(line, "from_ns", plan->from_ns);
+        field_limit(line, "until_ns", plan->until_ns ? plan->until_ns : NS_MAX);
+    }
+    if (plan->read.given) {
+        field_number(line, "read_every_ns", distribution_median(&plan->read.every));
+        field_number(line, "read_from_ns", plan->read.from_ns);
+        field_limit(line, "read_until_ns", plan->read.until_ns);
+    }
+}
+
 static void flush(struct line *line, FILE *out)
 {
     fwrite(line->text, 1, line->count, out);
@@ -220,6 +262,10 @@ static void write_record(const struct cluster_state *cluster, const struct recor
     if (*info->value)
         field_number(&line, info->value, record->value);
     put_detail(&line, scenario, info->detail, record);
+    if (record->kind == RECORD_CLIENT)
+        put_client(&line, scenario, &scenario->clients[record->index - 1]);
+    if (record->kind == RECORD_END)
+        field_number(&line, "duration_ns", record->value);
     if (record->kind == RECORD_USER_LOG)
         put_user_line(&line, user_log_line(cluster, record->value)->text);
     if (record->kind == RECORD_PARTITION_CHANGED)
