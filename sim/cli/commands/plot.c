@@ -30,19 +30,22 @@ static const struct flag flags[] = {
     {0},
 };
 
-static void print_files(const char *folder, const char *name, enum drawn drawn)
+static void print_files(const char *folder, const char *name, enum drawn drawn, bool has_requests)
 {
     static const char *const endings[] = {"html", "dat", "gp", "svg", "png", "pdf"};
     static const size_t written[] = {
         [DRAWN] = 6, [DRAWN_NO_PNG] = 4, [DRAWN_NO_PICTURES] = 3, [DRAWN_FAILED] = 0};
     for (size_t i = 0; i < written[drawn]; i++)
         printf("%s/%s.%s\n", str_escaped(folder), name, endings[i]);
+    if (has_requests && drawn != DRAWN_FAILED)
+        printf("%s/%s\n", str_escaped(folder), request_columns_file_name(name));
     fputs(draw_advice(drawn, folder, str("./%s.gp", name)), stdout);
 }
 
 struct plotted_run {
     struct report report;
     struct picture_plan page;
+    struct request_columns requests;
 };
 
 static enum drawn write_files(const void *context, const char *folder, const char *name,
@@ -53,9 +56,11 @@ static enum drawn write_files(const void *context, const char *folder, const cha
     struct text file = {0};
     page.folder = folder;
     page.progress_end_ns = plotted->report.run->simulated_ns;
-    bool written = picture_write(&page, &file, error);
+    bool written = picture_write(&page, &file, error) &&
+                   request_columns_write(&plotted->requests, folder, name, error);
     text_close(&file);
-    return written ? plot_draw(&plotted->report, folder, name, error) : DRAWN_FAILED;
+    return written ? plot_draw(&plotted->report, &plotted->requests, folder, name, error)
+                   : DRAWN_FAILED;
 }
 
 static int run_and_plot(const struct picture_plan *page, struct out_folder *folder,
@@ -63,18 +68,21 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
 {
     struct run *run = run_new();
     struct strip *strip = strip_new();
-    const struct plotted_run plotted = {{.run = run,
-                                         .strip = strip,
-                                         .program = page->program,
-                                         .settings = page->settings,
-                                         .flags = ""},
-                                        *page};
+    struct plotted_run plotted = {{.run = run,
+                                   .strip = strip,
+                                   .program = page->program,
+                                   .settings = page->settings,
+                                   .flags = ""},
+                                  .page = *page};
     run->shows_progress = true;
     run_execute(run, page->scenario, page->seed,
-                &(struct run_options){.subscribe = strip_open, .context = strip});
+                &(struct run_options){.subscribe = strip_open,
+                                      .context = strip,
+                                      .requests = request_columns_watcher(&plotted.requests)});
+    request_columns_finish(&plotted.requests, run->simulated_ns);
     enum drawn drawn =
         draw_staged(&(struct drawing_wanted){"plot", folder, name, &plotted, write_files});
-    print_files(folder->path, name, drawn);
+    print_files(folder->path, name, drawn, plotted.requests.count > 0);
     struct doc doc = doc_terminal();
     const struct head head = run_head(&plotted.report);
     head_print(&head, &doc);
@@ -89,6 +97,7 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
     action_notes_print(run, &doc);
     DOC_SAY(&doc, settings_caveat(page->scenario));
     doc_write(&doc, stderr); /* stdout has the paths of files */
+    request_columns_close(&plotted.requests);
     strip_free(strip);
     run_free(run);
     return status_with_files(STATUS_HELD, drawn != DRAWN_FAILED);
@@ -106,6 +115,7 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
                                       .name = prefix};
     const char *name = str("%s-seed%" PRIu64, page.name, page.seed);
     out_folder_declare(&folder, str("%s.html", name));
+    out_folder_declare(&folder, request_columns_file_name(name));
     draw_file_names(&folder.declared, name);
     int status = check_output_folder(&folder, &given->folder);
     if (status == STATUS_HELD)
@@ -127,8 +137,9 @@ const struct command command_plot = {
     .summary = "plot one run's roles, faults and terms over time",
     .operands = "FILE",
     .help = "Runs a scenario once and plots it. An HTML page shows each vote request and why it "
-            "was granted or refused. A chart (SVG, PNG and PDF) shows roles, faults and terms over "
-            "time. If gnuplot is missing, the chart's data and script are still written.",
+            "was granted or refused. A chart (SVG, PNG and PDF) shows faults, roles and terms over "
+            "time, and the latency and outcome of clients' requests, which are also written as "
+            "CSV. If gnuplot is missing, the chart's data and script are still written.",
     .examples = {"raftsim plot scenarios/split-vote.json",
                  "raftsim plot mine.json --seed 7 --out plots"},
     .main_flags = {"seed", "set", "settings", "out"},

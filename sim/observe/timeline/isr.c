@@ -237,42 +237,14 @@ static void add_leader_gauge_steps(struct steps *steps, const struct measures *m
     }
 }
 
-/* Adds the increments and decrements of the "cannot commit writes" and "producer waits" gauges. */
+/* Adds the increments and decrements of the "cannot commit writes" gauge. */
 static void add_outage_gauge_steps(struct steps *steps, const struct measures *measures)
 {
-    for (struct outage one = {0};
-         outage_next(measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &one);) {
-        bool waits = one.subject == OUTAGE_OF_CLIENT;
-        if (waits && (one.who.kind != FLOW_PARTITION || one.wait->first))
-            continue;
-        uint32_t gauge = waits ? GAUGE_WAITING : GAUGE_NO_ACKS;
-        add_step(steps, (struct step){one.from_ns, gauge, true});
-        if (waits || one.ending != ENDED_NEVER)
-            add_step(steps, (struct step){one.to_ns, gauge, false});
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(WRITES), &one);) {
+        add_step(steps, (struct step){one.from_ns, GAUGE_NO_ACKS, true});
+        if (one.ending != ENDED_NEVER)
+            add_step(steps, (struct step){one.to_ns, GAUGE_NO_ACKS, false});
     }
-}
-
-/* Adds the increments and decrements of the "consumer waits" gauge. A partition counts once,
- * however many groups wait for it. To avoid counting overlaps twice, the waits are visited in
- * descending order of end time. Each wait adds only the time that is not yet covered. */
-static void add_consumer_gauge_steps(struct steps *steps, const struct service *service)
-{
-    uint32_t partitions = service->cluster->scenario->layout.partition_count;
-    uint64_t *covered_from_ns = allocate(partitions + 1U, sizeof *covered_from_ns);
-    for (uint32_t i = 0; i < partitions; i++)
-        covered_from_ns[i] = NS_MAX;
-    for (size_t i = service->wait_count; i-- > 0;) {
-        const struct service_wait *wait = &service->waits[i];
-        if (wait->flow.kind != FLOW_CONSUMER)
-            continue;
-        uint64_t *from_ns = &covered_from_ns[flow_partition(service, wait->flow)];
-        if (wait->from_ns >= *from_ns)
-            continue;
-        add_step(steps, (struct step){wait->from_ns, GAUGE_UNREAD, true});
-        add_step(steps, (struct step){min_u64(wait->to_ns, *from_ns), GAUGE_UNREAD, false});
-        *from_ns = wait->from_ns;
-    }
-    free(covered_from_ns);
 }
 
 static int compare_step_times(const void *a, const void *b)
@@ -286,7 +258,6 @@ size_t isr_readings(const struct isr_history *history, const struct scenario *sc
 {
     struct steps steps = {0};
     add_isr_gauge_steps(&steps, history, scenario);
-    add_consumer_gauge_steps(&steps, measures_service(measures));
     add_leader_gauge_steps(&steps, measures);
     add_outage_gauge_steps(&steps, measures);
     stable_sort(steps.items, steps.count, sizeof *steps.items, compare_step_times);

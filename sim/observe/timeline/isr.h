@@ -44,11 +44,9 @@ const struct isr_change *isr_previous_change(const struct isr_history *history,
  * condition. */
 #define ISR_GAUGES(X)                                                                              \
     X(NO_ACKS, "cannot commit writes")                                                             \
-    X(WAITING, "producer waits")                                                                   \
     X(NO_LEADER, "without a working leader")                                                       \
     X(UNDER_MIN_ISR, "under min ISR")                                                              \
-    X(UNDER_REPLICATED, "under-replicated")                                                        \
-    X(UNREAD, "consumer waits")
+    X(UNDER_REPLICATED, "under-replicated")
 
 enum isr_gauge {
 #define X(id, words) GAUGE_##id,

@@ -235,13 +235,25 @@ static void find_bands(struct plot *plot)
     }
 }
 
-void plot_open(struct plot *plot, const struct report *report)
+static void choose_symptoms(struct plot *plot)
+{
+    const struct run *run = plot->report->run;
+    uint64_t pixel_ns = run->simulated_ns / (PLOT_RIGHT - PLOT_LEFT);
+    const struct symptoms all = symptoms_to_draw(run, plot->focus.kinds, 2 * pixel_ns);
+    plot->symptoms.items = all.items;
+    for (size_t i = 0; i < all.count; i++)
+        if (!client_view_shows(all.items[i].kind))
+            plot->symptoms.items[plot->symptoms.count++] = all.items[i];
+}
+
+void plot_open(struct plot *plot, const struct report *report,
+               const struct request_columns *requests)
 {
     size_t count = report->run->cluster->deed_count;
     *plot = (struct plot){.report = report, .focus = run_focus(report->run)};
     plot->limit = limit_of_focus(report->run, &plot->focus);
-    uint64_t pixel_ns = report->run->simulated_ns / (PLOT_RIGHT - PLOT_LEFT);
-    plot->symptoms = symptoms_to_draw(report->run, plot->focus.kinds, 2 * pixel_ns);
+    plot->clients = lay_out_client_view(report->run, requests);
+    choose_symptoms(plot);
     choose_lanes(plot);
     read_gauges(plot);
     plot->led = compute_led_partitions(report->run, report->strip, LED_LANES_MAX);
@@ -317,6 +329,17 @@ static void led_data(const struct plot *plot, FILE *out)
     }
 }
 
+static void client_data(const struct client_view *view, FILE *out)
+{
+    if (!view->box_count)
+        fputs("0 0 0 0 0\n", out);
+    for (size_t i = 0; i < view->box_count; i++) {
+        const struct view_box *box = &view->boxes[i];
+        fprintf(out, "%.9f %.9f %.1f %.1f 0x%s\n", plot_seconds(box->time.from_ns),
+                plot_seconds(box->time.to_ns), box->top, box->bottom, box->colour.rgb + 1);
+    }
+}
+
 static void fault_data(const struct plot *plot, bool labels, FILE *out)
 {
     for (size_t i = 0; i < plot->fault_count; i++) {
@@ -355,6 +378,8 @@ void plot_data(const struct plot *plot, FILE *out)
     partition_data(plot, out);
     fputs("\n\n# partitions led: from s, to s, lane from the top, partitions, 1: labelled\n", out);
     led_data(plot, out);
+    fputs("\n\n# what clients saw: from s, to s, top and bottom in pixels, colour\n", out);
+    client_data(&plot->clients, out);
     if (!plot->fault_count)
         return;
     fputs("\n\n# times with a fault: from s, to s\n", out);

@@ -4,6 +4,7 @@
 
 #include "sim/show/focus_limit.h"
 #include "sim/show/output.h"
+#include "sim/show/plot/client_view.h"
 #include "sim/show/plot/led.h"
 
 /* At most this many nodes have a lane; those with the most changes. */
@@ -55,14 +56,16 @@ struct plot {
     struct focus focus;
     struct focus_limit limit;
     struct symptoms symptoms;
+    struct client_view clients;
 };
 
 /* Chooses the nodes to be shown, and where the faults stand. `report` is a loan until
  * plot_close. */
-void plot_open(struct plot *plot, const struct report *report);
+void plot_open(struct plot *plot, const struct report *report,
+               const struct request_columns *requests);
 void plot_close(struct plot *plot);
-/* The data: a block for each look, then terms, partitions, their leaders, and bands, bars and
- * labels of the faults. */
+/* The data: a block for each look, then terms, partitions, their leaders, the clients' view, and
+ * bands, bars and labels of the faults. */
 void plot_data(const struct plot *plot, FILE *out);
 
 /* The time axis, in pixels of the PNG. */
@@ -73,6 +76,7 @@ enum {
     BLOCK_TERMS = LOOK_COUNT,
     BLOCK_PARTITIONS,
     BLOCK_LED,
+    BLOCK_CLIENTS,
     BLOCK_BANDS,
     BLOCK_BARS,
     BLOCK_LABELS

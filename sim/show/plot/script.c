@@ -27,6 +27,7 @@ enum {
     GAUGE = HEADING + 38,
     LED_LANE = LED_LANE_PIXELS,
     BROKERS_LANE = 22, /* in place of LANE, where partitions need the room */
+    CLIENTS_AXIS = 26,
     TERMS = 90,
     AXIS = 64,
     LEGEND_ROW = 26,
@@ -53,7 +54,7 @@ struct sheet {
     FILE *out;
     struct text foot; /* the command that draws this run again */
     uint32_t head;    /* where the titles end */
-    uint32_t faults, symptoms, gauges, led, lanes, terms, legend, end;
+    uint32_t faults, symptoms, clients, gauges, led, lanes, terms, legend, end;
     uint32_t lane; /* the height of one */
 };
 
@@ -391,10 +392,10 @@ static void lanes(const struct sheet *sheet)
 /* How many partitions lacked a leader or replicas: a panel for each kind that occurred. */
 static void gauges(const struct sheet *sheet)
 {
-    static const char *const colours[ISR_GAUGE_COUNT] = {
-        [GAUGE_NO_ACKS] = "#d55e00",          [GAUGE_WAITING] = "#0072b2",
-        [GAUGE_NO_LEADER] = "#000000",        [GAUGE_UNDER_MIN_ISR] = "#cc79a7",
-        [GAUGE_UNDER_REPLICATED] = "#e69f00", [GAUGE_UNREAD] = "#009e73"};
+    static const char *const colours[ISR_GAUGE_COUNT] = {[GAUGE_NO_ACKS] = "#d55e00",
+                                                         [GAUGE_NO_LEADER] = "#000000",
+                                                         [GAUGE_UNDER_MIN_ISR] = "#cc79a7",
+                                                         [GAUGE_UNDER_REPLICATED] = "#e69f00"};
     uint32_t y = sheet->gauges;
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = sheet->plot->most[gauge];
@@ -540,23 +541,80 @@ static void put_entry(const struct sheet *sheet, uint32_t x, uint32_t y, const s
     put(sheet, x + SWATCH + 6, y, entry->name, "left font ',10'");
 }
 
-/* Draws the legend, if `draw`; returns how many rows it has. */
-static uint32_t legend(const struct sheet *sheet, bool draw)
+/* Draws the entries from `top` down, unless the sheet is only measured. Returns their height. */
+static uint32_t put_entries(const struct sheet *sheet, uint32_t top, const struct entry *entries,
+                            size_t count)
 {
-    struct entry entries[countof(order) + 2];
-    uint32_t count = legend_entries(sheet->plot, entries), rows = count > 0;
+    uint32_t rows = count > 0;
     for (uint32_t i = 0, x = MARGIN; i < count; i++) {
         uint32_t width = SWATCH + 6 + (uint32_t)label_width(entries[i].name, LABEL_POINTS) + 18;
         if (x > MARGIN && x + width > PLOT_RIGHT) {
             x = MARGIN;
             rows++;
         }
-        if (draw)
-            put_entry(sheet, x, sheet->legend + (rows - 1) * LEGEND_ROW + LEGEND_ROW / 2,
-                      &entries[i]);
+        if (sheet->out)
+            put_entry(sheet, x, top + (rows - 1) * LEGEND_ROW + LEGEND_ROW / 2, &entries[i]);
         x += width;
     }
-    return rows;
+    return rows * LEGEND_ROW;
+}
+
+static uint32_t legend(const struct sheet *sheet)
+{
+    struct entry entries[countof(order) + 2];
+    return put_entries(sheet, sheet->legend, entries, legend_entries(sheet->plot, entries));
+}
+
+/* ---- what clients saw ---- */
+
+static uint32_t clients_legend(const struct sheet *sheet, uint32_t top)
+{
+    const struct client_view *view = &sheet->plot->clients;
+    struct entry entries[VIEW_KEYS_MAX];
+    for (size_t i = 0; i < view->key_count; i++) {
+        const char *rgb = view->keys[i].colour.rgb;
+        entries[i] = (struct entry){view->keys[i].name, rgb, rgb, 0.8, "solid"};
+    }
+    return put_entries(sheet, top, entries, view->key_count);
+}
+
+static void put_view_label(const struct sheet *sheet, const struct view_label *label, uint32_t top)
+{
+    static const char *const styles[] = {[VIEW_HEADING] = "left front font 'DejaVu Sans:Bold,10'",
+                                         [VIEW_NOTE] = "left front font ',10'",
+                                         [VIEW_TICK] = "right font ',10'"};
+    const char *words = wrapped(label->words, PLOT_RIGHT - PLOT_LEFT).items[0];
+    double x =
+        fmin(plot_column(sheet->plot, label->at_ns), PLOT_RIGHT - label_width(words, LABEL_POINTS));
+    put(sheet, label->kind == VIEW_TICK ? PLOT_LEFT - 8 : x, top + label->y, words,
+        styles[label->kind]);
+}
+
+/* Draws the clients' view, unless the sheet is only measured. Returns its height. */
+static uint32_t clients(const struct sheet *sheet)
+{
+    const struct client_view *view = &sheet->plot->clients;
+    if (!view->height)
+        return 0;
+    const struct strs summary = wrapped(view->summary, PLOT_RIGHT - PLOT_LEFT);
+    uint32_t top = sheet->clients + GAP / 2 + (uint32_t)summary.count * LINE;
+    uint32_t end = top + view->height + CLIENTS_AXIS;
+    end += clients_legend(sheet, end) + GAP;
+    if (!sheet->out)
+        return end - sheet->clients;
+    for (size_t i = 0; i < summary.count; i++)
+        put(sheet, PLOT_LEFT, top - ((double)(summary.count - i) - .5) * LINE, summary.items[i],
+            "left font ',10'");
+    for (size_t i = 0; i < view->label_count; i++)
+        put_view_label(sheet, &view->labels[i], top);
+    begin_panel(sheet, top, top + view->height);
+    fprintf(sheet->out,
+            "set yrange [%u:0]\nunset ytics\nset border 1 lc rgb '" GREY "'\n"
+            "set xtics nomirror out scale 0.6 offset 0,0.3 font ',10' format '%%g s'\n"
+            "plot data index %d using 1:3:1:2:3:4:5 with boxxyerror lc rgb variable fs solid\n"
+            "unset label\nunset object\n",
+            view->height, BLOCK_CLIENTS);
+    return end - sheet->clients;
 }
 
 /* ---- the command that gives this run again ---- */
@@ -590,7 +648,8 @@ static void arrange(struct sheet *sheet)
     /* A page's first screen may end above the time axis, so a brief plot repeats it at the top. */
     sheet->faults = sheet->head + (rows && sheet->plot->report->brief ? SUBTITLE_ROW : 0);
     sheet->symptoms = sheet->faults + (rows ? rows * LINE + 4 : 0);
-    sheet->gauges = sheet->lanes = sheet->symptoms + symptoms_height(sheet->plot);
+    sheet->clients = sheet->symptoms + symptoms_height(sheet->plot);
+    sheet->gauges = sheet->lanes = sheet->clients + clients(sheet);
     for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
         sheet->lanes += sheet->plot->most[gauge] ? GAUGE : 0;
     sheet->led = sheet->lanes;
@@ -599,8 +658,7 @@ static void arrange(struct sheet *sheet)
         sheet->lanes += HEADING + sheet->plot->led.lane_count * LED_LANE + 2 * GAP;
     sheet->terms = sheet->lanes + sheet->plot->lane_count * sheet->lane + GAP;
     sheet->legend = sheet->terms + TERMS + AXIS;
-    sheet->end = sheet->legend + legend(sheet, false) * LEGEND_ROW + GAP +
-                 foot_rows(sheet) * FOOT_ROW + FOOT_ROW;
+    sheet->end = sheet->legend + legend(sheet) + GAP + foot_rows(sheet) * FOOT_ROW + FOOT_ROW;
 }
 
 static void write_script(const void *of, FILE *out)
@@ -615,8 +673,9 @@ static void write_script(const void *of, FILE *out)
             plot_duration(sheet->plot), across(PLOT_LEFT), across(PLOT_RIGHT));
     title(sheet);
     faults(sheet);
-    fputs("unset x2tics\nset xtics nomirror out scale 0.6 format ''\nset border 3 lc rgb '" GREY
-          "'\n"
+    fputs("unset x2tics\n", out);
+    clients(sheet);
+    fputs("set xtics nomirror out scale 0.6 offset 0,0 format ''\nset border 3 lc rgb '" GREY "'\n"
           "set grid xtics lc rgb '#dddddd' lt 1\n",
           out);
     gauges(sheet);
@@ -625,7 +684,7 @@ static void write_script(const void *of, FILE *out)
     draw_focus(sheet);
     draw_limit(sheet);
     draw_symptoms(sheet);
-    legend(sheet, true);
+    legend(sheet);
     foot(sheet);
     terms(sheet);
     fputs("unset multiplot\nunset label\nunset object\nunset xlabel\n", out);
@@ -641,12 +700,12 @@ static const char *title_of(const void *of, size_t part)
     return part ? NULL : ((const struct sheet *)of)->plot->report->run->scenario->name;
 }
 
-enum drawn plot_draw(const struct report *report, const char *folder, const char *name,
-                     struct error *error)
+enum drawn plot_draw(const struct report *report, const struct request_columns *requests,
+                     const char *folder, const char *name, struct error *error)
 {
     struct plot plot;
     struct sheet sheet = {.plot = &plot};
-    plot_open(&plot, report);
+    plot_open(&plot, report, requests);
     arrange(&sheet);
     enum drawn drawn = gnuplot_draw(&(struct drawing){.folder = folder,
                                                       .name = name,

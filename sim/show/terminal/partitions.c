@@ -91,7 +91,7 @@ static void watched_row(const struct page *page)
             most = readings[i].counts[gauge] > most ? readings[i].counts[gauge] : most;
             any_ns += readings[i].counts[gauge] ? to_ns - readings[i].at_ns : 0;
         }
-        if (most && gauge != GAUGE_WAITING && gauge != GAUGE_UNREAD) /* these have their own rows */
+        if (most)
             DOC_SAY(page->doc,
                     str("%s: %s (%s%s)", isr_gauge_words(gauge), str_span(any_ns),
                         most > 1 ? "up to " : "", str_counted(most, "partition")),

@@ -270,7 +270,10 @@ void study_choose_runs(struct study *study)
         study->worst = run;
         study->strip = strip_new();
         run_execute(run, &study->own.scenario, study->worst_seed,
-                    &(struct run_options){.subscribe = strip_open, .context = study->strip});
+                    &(struct run_options){.subscribe = strip_open,
+                                          .context = study->strip,
+                                          .requests = request_columns_watcher(&study->requests)});
+        request_columns_finish(&study->requests, run->simulated_ns);
     } else {
         run_free(run);
     }
@@ -287,6 +290,7 @@ void study_choose_runs(struct study *study)
 void study_close(struct study *study)
 {
     if (study->worst) {
+        request_columns_close(&study->requests);
         strip_free(study->strip);
         run_free(study->worst);
     }

@@ -6,6 +6,7 @@
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/grid.h"
 #include "sim/show/output_name.h"
+#include "sim/show/plot/request_columns.h"
 #include "sim/stored/results/plan.h"
 #include "sim/study/report/cache.h"
 #include "sim/study/sweep/page.h"
@@ -63,9 +64,10 @@ struct study {
     const char *compared_words; /* "after a crash" */
     uint64_t worst_seed; /* the least seed of the most serious failure, else the longest outage */
     struct run *worst;   /* its run; NULL if that is not the stored one */
-    const char *worst_name;  /* why it is the worst: "longest outage" */
-    struct strip *strip;     /* of that run */
-    uint64_t kept[KEPT_MAX]; /* the seeds that get a picture */
+    const char *worst_name;          /* why it is the worst: "longest outage" */
+    struct strip *strip;             /* of that run */
+    struct request_columns requests; /* likewise */
+    uint64_t kept[KEPT_MAX];         /* the seeds that get a picture */
     uint32_t kept_count;
     const char *again; /* "--seeds 1..100 --with b.db": what the command had besides */
 };

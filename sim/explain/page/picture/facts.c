@@ -1,6 +1,7 @@
 /* Builds the HTML page's JSON for everything except trace events: nodes, faults, outages and
  * campaigns. */
 #include <inttypes.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -323,11 +324,42 @@ static void add_symptoms_json(const struct page_source *source, cJSON *tree)
             continue;
         if (!shapes || one->kind != all.items[i - 1].kind) {
             shapes = cJSON_CreateArray();
-            ADD_ITEM(rows, OBJECT(KEY("name", symptom_row_name(one->kind)), KEY("shapes", shapes)));
+            ADD_ITEM(rows, OBJECT(KEY("name", symptom_row_name(one->kind)), KEY("shapes", shapes),
+                                  KEY_IF(client_view_shows(one->kind), "onlyListed", (bool)true)));
         }
         ADD_ITEM(shapes, shape_json(one->from_ns, one->to_ns, one->words));
     }
     free(all.items);
+}
+
+/* ---- what clients saw ---- */
+
+static cJSON *colour_json(struct view_colour colour)
+{
+    return TREE(colour.variable ? colour.variable : colour.rgb);
+}
+
+static void add_clients_json(const struct page_source *source, cJSON *tree)
+{
+    static const char *const kinds[] = {
+        [VIEW_HEADING] = "heading", [VIEW_NOTE] = "note", [VIEW_TICK] = "tick"};
+    const struct client_view view = lay_out_client_view(source->report->run, source->requests);
+    if (!view.height)
+        return;
+    cJSON *boxes = cJSON_CreateArray(), *labels = cJSON_CreateArray(), *keys = cJSON_CreateArray();
+    for (const struct view_box *box = view.boxes; box < view.boxes + view.box_count; box++)
+        ADD_ITEM(boxes,
+                 LIST(microseconds_json(box->time.from_ns), microseconds_json(box->time.to_ns),
+                      TREE(round(box->top)), TREE(round(box->bottom)), colour_json(box->colour)));
+    for (const struct view_label *one = view.labels; one < view.labels + view.label_count; one++)
+        ADD_ITEM(labels, OBJECT(KEY("at", microseconds_json(one->at_ns)), KEY("y", round(one->y)),
+                                KEY("words", one->words), KEY("kind", kinds[one->kind])));
+    for (const struct view_key *key = view.keys; key < view.keys + view.key_count; key++)
+        ADD_ITEM(keys, LIST(TREE(key->name), colour_json(key->colour)));
+    ADD_KEYS(tree,
+             KEY("clients", OBJECT(KEY("summary", view.summary), KEY("height", view.height),
+                                   KEY("boxes", boxes), KEY("labels", labels), KEY("keys", keys),
+                                   KEY("csv", request_columns_csv(source->requests)))));
 }
 
 /* ---- the run ---- */
@@ -440,6 +472,7 @@ cJSON *page_data_json(const struct page_source *source)
     add_campaigns_json(source, tree);
     add_outages_json(source, tree);
     add_symptoms_json(source, tree);
+    add_clients_json(source, tree);
     add_focus_json(source, tree);
     add_what_if_menu(source, tree);
     return tree;

@@ -8,12 +8,14 @@
 #include "sim/observe/timeline/recording.h"
 #include "sim/show/browser/picture.h"
 #include "sim/show/focus.h"
+#include "sim/show/plot/client_view.h"
 
 /* The data from which a run's HTML page is built. */
 struct page_source {
     const struct report *report;
     const struct explain *explain;
     const struct recording *recording;
+    const struct request_columns *requests;
     struct focus focus;
 };
 /* Returns the JSON that describes the run for its HTML page. The caller frees the JSON. */

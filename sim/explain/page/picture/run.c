@@ -72,7 +72,10 @@ static bool run_and_write_page(const struct picture_plan *picture, struct text *
     struct run *run = run_new();
     struct recording recording = {.run = run};
     struct picture_observers observers = {strip_new(), &recording, NULL};
-    struct run_options options = {.subscribe = attach_page_observers, .context = &observers};
+    struct request_columns requests = {0};
+    struct run_options options = {.subscribe = attach_page_observers,
+                                  .context = &observers,
+                                  .requests = request_columns_watcher(&requests)};
     struct record evidence[EVIDENCE_MAX];
     struct report report = {.run = run,
                             .strip = observers.strip,
@@ -81,6 +84,7 @@ static bool run_and_write_page(const struct picture_plan *picture, struct text *
                             .flags = ""};
     struct watch *watch = watch_begin(run, picture->scenario, picture->seed, &options);
     record_run(watch, observers.states, run, picture->progress_end_ns);
+    request_columns_finish(&requests, run->simulated_ns);
     const struct judge *judge = &run->cluster->stream->judge;
     recording_finish(&recording, evidence,
                      judge->broken ? evidence_find(watch->evidence, judge, evidence) : 0);
@@ -90,10 +94,12 @@ static bool run_and_write_page(const struct picture_plan *picture, struct text *
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     struct str_scope scope = str_scope_begin();
     const char *path = str("%s/%s", picture->folder, text_of(name));
-    bool ok = write_html_page(&(struct page_source){&report, &explain, &recording, run_focus(run)},
-                              observers.states, &picture->origin, path, error);
+    bool ok = write_html_page(
+        &(struct page_source){&report, &explain, &recording, &requests, run_focus(run)},
+        observers.states, &picture->origin, path, error);
     str_scope_end(scope);
     states_free(observers.states);
+    request_columns_close(&requests);
     recording_close(&recording);
     strip_free(observers.strip);
     watch_free(watch);

@@ -48,8 +48,9 @@ function computeLayout(scene, width) {
   const rows = Math.min(3, scene.faultRows);
   const causeLines = facts.outages.reduce((most, outage) => Math.max(most, wrapCause(scene, outage, width - left).length), 1);
   const bars = AXIS + (causeLines - 1) * LABEL_HEIGHT;
-  const rowsTop = bars + 2 * ROW + 4 + rows * ROW + (facts.limit && !facts.focus ? 0 : 8) + symptoms, top = rowsTop + partitionRows(scene).length * PARTITION;
-  scene.size = {width, narrow, left, rows, lane, bars, top, rowsTop, focusLines, span: width - left, height: top + lane * count + 4};
+  const faultsTop = bars + 2 * ROW + 4;
+  const rowsTop = faultsTop + rows * ROW + (facts.limit && !facts.focus ? 0 : 8) + symptoms, top = rowsTop + partitionRows(scene).length * PARTITION;
+  scene.size = {width, narrow, left, rows, lane, bars, faultsTop, top, rowsTop, focusLines, span: width - left, height: top + lane * count + 4};
 }
 
 /* Returns the visible part of a time range as [left, right] in pixels, or null if it is out of view. */
@@ -184,7 +185,7 @@ function drawFaults(scene) {
   }
   for (const fault of seen) {
     const [from, to] = visibleRange(scene, fault.at, fault.end ?? run.facts.end);
-    const y = size.bars + 2 * ROW + 4 + fault.row * ROW;
+    const y = size.faultsTop + fault.row * ROW;
     if (to < (past[fault.row] ?? -4) + 4) continue;
     past[fault.row] = to;
     const colour = fault.harmless ? 'good' : 'no';
@@ -204,7 +205,7 @@ const repeatsFocus = ({shapes}, {focus}) => shapes.length === 1 && focus?.words.
 const repeatsOutages = ({name, shapes}, facts) => name === 'writes' && shapes.every(({at, end}) =>
   facts.outages.some(outage => outage.partitions && outage.at <= at && end <= (outage.end ?? facts.end)));
 const symptomRows = ({run: {facts}}) =>
-  facts.shownSymptoms ??= (facts.symptoms ?? []).filter(row => !repeatsFocus(row, facts) && !repeatsOutages(row, facts));
+  facts.shownSymptoms ??= (facts.symptoms ?? []).filter(row => !row.onlyListed && !repeatsFocus(row, facts) && !repeatsOutages(row, facts));
 const symptomRowTop = (scene, i) => scene.size.rowsTop - (symptomRows(scene).length - i) * (ROW + 2);
 const limitTop = scene => symptomRowTop(scene, 0) - limitHeight(scene);
 
@@ -676,7 +677,7 @@ function drawLaneNames(scene) {
   /* Label the rows that show faults. Only a run reconstructed from real logs has an `origin`, and it has no
    * scenario. */
   const title = run.facts.origin === undefined ? 'scenario' : 'faults';
-  if (run.facts.faults.length && !size.narrow) g.fillText(title, 2, size.bars + 2 * ROW + 15);
+  if (run.facts.faults.length && !size.narrow) g.fillText(title, 2, size.faultsTop + 11);
   if (!size.narrow) symptomRows(scene).forEach(({name}, i) => g.fillText(name, 2, symptomRowTop(scene, i) + 12));
   g.fillStyle = ink.ink;
   run.facts.nodes.forEach(({name}, i) => {

@@ -569,6 +569,7 @@ function listenToDisplayChanges(scene) {
     readColours(scene);
     drawScene(scene);
     drawOverview(scene);
+    drawClients(scene, scale);
     placeCursorLine(scene);
   };
   new ResizeObserver(() => {
@@ -610,6 +611,7 @@ function loadRun(scene, run) {
   resizeCanvases(scene);
   showVerdictAndResults(run);
   fillLegend(run);
+  showClients(scene);
   fillChecks(run);
   fillOutageAndCampaignTables(scene);
   makeCluster(scene, target => openWhatIf(scene, target));
@@ -633,6 +635,7 @@ async function main() {
     click: (hit, x) => handleClick(scene, hit, x), hover: (hit, x, y) => showTooltip(scene, hit, x, y),
   });
   listenToOverviewStrip(scene);
+  listenToClients(scene);
   listenToDisplayChanges(scene);
   if (!showFragment(scene, location.hash.slice(1), false) && opensOnViolation(run.facts)) showViolation(scene);
   addEventListener('hashchange', () => showFragment(scene, location.hash.slice(1)));

@@ -43,20 +43,10 @@ function drawLeaderlessPeriods(scene, row, y) {
   }
 }
 
-/* Draws a wait of the producers for an acknowledgement as a bar at the bottom of the row. */
-function drawProducerStall(scene, name, stall, y) {
-  const at = visibleRange(scene, ...stall);
-  if (!at) return;
-  fillBox(scene, 'candidate', [at[0], y + PARTITION - 5, Math.max(2, at[1] - at[0]), 3]);
-  scene.hits.push({box: [at[0], y + PARTITION - 6, at[1], y + PARTITION],
-    say: `${name}: producers wait ${formatDuration(stall[1] - stall[0])} for an acknowledgement`});
-}
-
 function drawPartitions(scene) {
   partitionRows(scene).forEach((row, i) => {
     drawLeaderAndIsr(scene, row, partitionRowTop(scene, i));
     drawLeaderlessPeriods(scene, row, partitionRowTop(scene, i));
-    for (const stall of row.stalls) drawProducerStall(scene, row.name, stall, partitionRowTop(scene, i));
   });
 }
 

@@ -74,12 +74,15 @@ function renderPng(scene) {
   return new Promise(resolve => canvas.toBlob(resolve));
 }
 
+/* Downloads the blob as a file that is named after the run. */
+function download(blob, suffix) {
+  const name = document.querySelector('h1').textContent.replace(/[^\w.-]+/g, '-'), href = URL.createObjectURL(blob);
+  element('a', undefined, {href, download: name + suffix}).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60e3);
+}
+
 /* Makes the SVG and PNG buttons download the visible part of the plot. */
 function listenToDownloadButtons(scene) {
   for (const [ending, render] of [['svg', renderSvg], ['png', renderPng]])
-    $(ending).onclick = async () => {
-      const name = document.querySelector('h1').textContent, href = URL.createObjectURL(await render(scene, name));
-      element('a', undefined, {href, download: `${name.replace(/[^\w.-]+/g, '-')}-votes.${ending}`}).click();
-      setTimeout(() => URL.revokeObjectURL(href), 60e3);
-    };
+    $(ending).onclick = async () => download(await render(scene, document.querySelector('h1').textContent), `-votes.${ending}`);
 }

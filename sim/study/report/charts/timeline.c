@@ -16,9 +16,12 @@ static enum drawn draw_worst(const struct study *study, const char *folder, stru
                             .settings = about->settings ? about->settings : &none,
                             .flags = "",
                             .brief = true};
-    text_add(words, "The %s, seed %" PRIu64 ": the roles of the nodes over time", study->worst_name,
-             study->worst->seed);
-    return plot_draw(&report, folder, chart_timeline.name, error);
+    text_add(words, "The %s, seed %" PRIu64 ": %sthe roles of the nodes over time",
+             study->worst_name, study->worst->seed,
+             IF(study->requests.count, "what clients saw, and "));
+    if (!request_columns_write(&study->requests, folder, chart_timeline.name, error))
+        return DRAWN_FAILED;
+    return plot_draw(&report, &study->requests, folder, chart_timeline.name, error);
 }
 
 const struct chart chart_timeline = {
