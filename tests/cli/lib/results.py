@@ -11,8 +11,8 @@ import subprocess
 import sys
 
 READ = {"started", "crashed", "term", "campaign", "became_leader", "follows", "committed",
-        "transferring", "action_begin", "action_end", "command_sent", "serving", "applied", "partition_changed",
-        "partition_led", "partition_left", "produced", "acked", "not_received", "end"}
+        "transferring", "action_begin", "action_end", "applied", "partition_changed",
+        "partition_led", "partition_left", "end"}
 Election = collections.namedtuple("Election", "cause failover converged changed first_term")
 
 
