@@ -42,7 +42,7 @@ RAFTSIM_CHECK_LAWS='' expect "a crash breaks a law" 1 laws ./crashing 3 3 terms_
 tells "a law turns on the laws of a single run" "exited with 70: laws: 1"
 
 forge '.metrics["client.failed_share"] = 0'
-expect "the model notices hidden failed requests" 1 laws ./forged 1 5 failed_share_matches_model
+expect "the reference notices hidden failed requests" 1 laws ./forged 1 5 figures_match_reference
 tells "  and gives the right share" "client.failed_share is 0, but should be"
 forge '.harms = [] | del(.outages[].until_repaired)'
 expect "twins notice a program that never needs a repair" 1 laws ./forged 1 6 against_twin

@@ -16,7 +16,8 @@ from collections.abc import Collection
 from incident_clusters import hardware, kafka_cluster, raft_cluster, with_learner, with_more_clients
 from incident_faults import JOBS, NEED_TCP, incidents, random_fault, random_kind
 from scenario_facts import (Json, actions_of, controller_names, election_timeout_ms, faults_of, has_topics, is_rolling,
-                            last_change_ms, last_start_ms, ms, node_names, ordinary_failover_ms, pace_ms, parse_ms, spare_name)
+                            last_change_ms, last_start_ms, ms, node_names, ordinary_failover_ms, pace_ms, parse_ms, spare_name,
+                            workloads)
 
 WINDOW = "incident"
 
@@ -132,6 +133,36 @@ def with_recurring_fault(scenario: Json) -> Json:
              "every": ms(every), "from": ms(start), "until": ms(start + every * chance.randint(8, 24)),
              "for": ms(every * chance.uniform(0.3, 0.7))}
     return with_calm_end(scenario | {"timeline": [], "chaos": [fault]})
+
+
+def unusual_client(chance: random.Random, scenario: Json, client: Json) -> Json:
+    """Returns the client, perhaps with a long interval, a late start or an early stop, and with other replies and retries."""
+    kind = next(key for key, value in client.items() if isinstance(value, dict))
+    load, fault = dict(client[kind]), parse_ms(scenario["timeline"][0]["at"])
+    if kind != "consume" and chance.random() < 0.4:
+        load["every"] = chance.choice([ms(pace_ms(scenario) * chance.uniform(1, 8)), {"exponential": "500ms"}])
+    if chance.random() < 0.4:
+        load["from"] = ms(chance.choice([0, fault * chance.uniform(0.8, 1.2)]))
+    if chance.random() < 0.3:
+        load["until"] = ms(max(fault, parse_ms(load.get("from", "0ms")) + 8 * pace_ms(scenario)) + chance.uniform(1, 5000))
+    if kind == "produce":
+        load |= chance.choice([{"acks": "0"}, {"acks": "0"}, {"acks": "1", "retries": 0}, {"retries": 2}, {"buffer": "16KiB"},
+                               {"timeout": "1000ms", "give_up": "3000ms"}, {}])
+    if kind == "propose" and chance.random() < 0.3:
+        return {kind: {key: value for key, value in load.items() if key != "one_at_a_time"}}
+    return client | {kind: load}
+
+
+def with_unusual_clients(scenario: Json) -> Json:
+    """Returns the scenario with clients that most laws cannot allow. Its faults may begin in the cold start, and never end."""
+    chance = random.Random(f"unusual clients {scenario['seed']}")
+    clients = [unusual_client(chance, scenario, client) for client in scenario["clients"]]
+    earlier = parse_ms(scenario["timeline"][0]["at"]) * chance.choice([0, 0, 0.5, 0.5, chance.uniform(0.8, 1)])
+    timeline = [{key: value for key, value in fault.items() if key != "for" or is_rolling(fault) or chance.random() < 0.9}
+                | {"at": ms(parse_ms(fault["at"]) - earlier)} for fault in scenario["timeline"]]
+    latest = max(parse_ms(load.get("from", "0ms")) for load in workloads(scenario | {"clients": clients}))
+    duration = max(parse_ms(scenario["duration"]) - earlier, latest + 9 * pace_ms(scenario))
+    return scenario | {"clients": clients, "timeline": timeline, "duration": ms(duration)}
 
 
 def cut_short(chance: random.Random, scenario: Json) -> Json:

@@ -264,8 +264,10 @@ static void write_record(const struct cluster_state *cluster, const struct recor
     put_detail(&line, scenario, info->detail, record);
     if (record->kind == RECORD_CLIENT)
         put_client(&line, scenario, &scenario->clients[record->index - 1]);
-    if (record->kind == RECORD_END)
+    if (record->kind == RECORD_END) {
         field_number(&line, "duration_ns", record->value);
+        field_number(&line, "lengthened_ns", cluster->health_wait.added_ns);
+    }
     if (record->kind == RECORD_USER_LOG)
         put_user_line(&line, user_log_line(cluster, record->value)->text);
     if (record->kind == RECORD_PARTITION_CHANGED)

@@ -1,27 +1,25 @@
-"""Laws that compare the clients' figures of a run with client_model.py."""
+"""Laws about the clients' figures. Most compare them with client_reference.py, which reads only the trace."""
 import json
 from collections.abc import Iterator
 from functools import lru_cache
 from math import inf
 
-from client_model import Model, Range, Span, read_model
-from incidents import WINDOW, with_windows
-from laws.case import Case, CommandFailed, require
-from laws.reading import ROUNDING_MS, run_length_ms
+from client_reference import ALWAYS, OK, Run, Span
+from incidents import WINDOW, with_unusual_clients, with_windows
+from laws.case import Case, require
+from laws.reading import ROUNDING_MS
 from laws.runner import law
-from scenario_facts import Json, ms, parse_ms, workload
+from scenario_facts import Json, ms, ordinary_failover_ms, parse_ms
 
+MS = 10**6
 PERCENTILES = {"p50": 0.5, "p90": 0.9, "p99": 0.99, "max": 1.0}
+KINDS = {"timeout": "timeout", "no connection": "no_connection", "no leader": "no_leader", "not the leader": "not_leader",
+         "too few replicas": "too_few_replicas", "buffer full": "buffer_full", "rejected": "rejected", "lost": "lost"}
+read_run = lru_cache(maxsize=1)(Run)  # The laws of a seed read its trace only once.
 
 
-@lru_cache(maxsize=1)
-def shared_model(scenario: str, trace: str) -> Model:
-    return read_model(json.loads(scenario), trace)
-
-
-def model_of(case: Case) -> Model:
-    """Returns the model of the seed's incident. The laws of a seed read its trace only once."""
-    return shared_model(json.dumps(case.incident), case.trace("incident", case.incident))
+def reference_of(case: Case) -> Run:
+    return read_run(case.trace("incident", case.incident))
 
 
 def written_windows(case: Case) -> Json:
@@ -31,106 +29,69 @@ def written_windows(case: Case) -> Json:
 
 
 def windows_of(case: Case) -> dict[str, Span]:
-    return {name: Span(parse_ms(start), parse_ms(end)) for name, (start, end) in written_windows(case).items()}
+    """Returns the run's and each window's time in ns, by the suffix of their metrics."""
+    return {"": ALWAYS} | {f"@{name}": (parse_ms(start) * MS, parse_ms(end) * MS) for name, (start, end) in written_windows(case).items()}
 
 
-def checked_figures(case: Case) -> Json:
-    """Returns the figures that a run reports only if a check asks for them: percentiles, and those of windows."""
-    places = ["", *(f"@{name}" for name in windows_of(case))]
+def reported_figures(case: Case) -> Json:
+    """Returns the run's metrics, and those that it reports only to a check: percentiles, and the figures of windows."""
     metrics = ["client.wait_ms", *(f"request.latency_ms.{name}" for name in PERCENTILES)]
-    checks = {metric + place: ">= 0ms" for metric in metrics for place in places}
+    checks = {metric + window: ">= 0ms" for metric in metrics for window in windows_of(case)}
     result = case.run("checked", case.incident | {"windows": written_windows(case), "expect": checks})
-    if run_length_ms(result) != run_length_ms(case.result()):
-        raise CommandFailed("checks without an upper limit changed the length of the run")
-    return {check["metric"]: check["got"] for check in result["expectations"]}
+    return {check["metric"]: check["got"] for check in result["expectations"]} | result["metrics"]
 
 
-def durations(case: Case) -> tuple[float, float]:
-    """Returns the written duration, and that with the waits for a healthy cluster."""
-    duration = parse_ms(case.incident["duration"])
-    return duration, duration + (case.result().get("lengthened_ms") or 0)
+def figures_differ(case: Case) -> Iterator[str]:
+    run, reported = reference_of(case), reported_figures(case)
+    counts = run.counts()
+    case.counts.update([*counts.keys() - {OK}, *{flow.kind + " without replies" * (not flow.has_replies) for flow in run.flows}])
+    exact = {f"client.wait_ms{name}": run.wait(window) / MS for name, window in windows_of(case).items()}
+    exact |= {"client.cold_start_wait_ms": run.cold_start_wait() / MS, "client.slowest_ms": run.slowest() / MS,
+              "client.failed_share": run.failed_share(), "request.count": counts.total(),
+              "request.failed_share": (counts.total() - counts[OK]) / max(1, counts.total())}
+    exact |= {f"request.failed.{name}": counts[kind] for kind, name in KINDS.items()}
+    for name, right in exact.items():
+        if abs((reported[name] or 0) - right) > 1e-6:
+            yield f"{name} is {reported[name]}, but should be {right}"
+    for suffix, window in windows_of(case).items():
+        for statistic, share in PERCENTILES.items():
+            name, time = f"request.latency_ms.{statistic}{suffix}", run.latency(share, window)
+            value = inf if reported[name] is None else reported[name]
+            if time is not None and not time / MS - ROUNDING_MS <= value <= time / MS * 1.01 + ROUNDING_MS:
+                yield f"{name} is {value}, but should be {time / MS}"
 
 
-def differs(name: str, value: float, right: Range, rounding: float = ROUNDING_MS) -> Iterator[str]:
-    if not right.low - rounding <= value <= right.high + rounding:
-        yield f"{name} is {value:g}, but should be {right.low:g}" + (f" to {right.high:g}" if right.high > right.low else "")
+@law("timeout", "no connection", "produce", "consume", "propose", "propose without replies")
+def figures_match_reference(case: Case) -> Iterator[str]:
+    """The longest waits, the slowest request, the failed shares and the counts of each kind of failure are exactly those of
+    the reference, and percentiles are at most 1 % higher. That also holds in windows."""
+    yield from figures_differ(case)
 
 
-def wait_differs(case: Case, window: str = "") -> Iterator[str]:
-    name = f"client.wait_ms@{window}" if window else "client.wait_ms"
-    value = (checked_figures(case) if window else case.result()["metrics"])[name]
-    right, where = model_of(case).longest_wait(windows_of(case).get(window, Span()))
-    case.counts["exact" if right.high - right.low <= ROUNDING_MS else "range"] += 1
-    yield from (f"{text}, for {where}" for text in differs(name, value or 0, right))
+@law("lost", "read", "produce without replies")
+def unusual_clients_match_reference(case: Case) -> Iterator[str]:
+    """The same holds for clients that send rarely, start late, stop early, get no replies or give up soon."""
+    case.incident = with_unusual_clients(case.incident)
+    yield from figures_differ(case)
 
 
-def latency_differs(case: Case, window: str = "") -> Iterator[str]:
-    figures, time = checked_figures(case), windows_of(case).get(window, Span())
-    for statistic, share in PERCENTILES.items():
-        if right := model_of(case).latency(share, time, *durations(case)):
-            name = f"request.latency_ms.{statistic}" + (f"@{window}" if window else "")
-            case.counts["exact" if right.low == right.high else "range"] += 1
-            # "Latencies are rounded up to three digits, which adds at most 1 %."
-            yield from differs(name, inf if figures[name] is None else figures[name], Range(right.low, right.high * 1.01))
-
-
-def failed_share_differs(case: Case) -> Iterator[str]:
-    right = model_of(case).failed_share(*durations(case))
-    case.counts["failures"] += right.low > 0
-    yield from differs("client.failed_share", case.result()["metrics"]["client.failed_share"] or 0, right, 1e-6)
-
-
-@law("exact")
-def wait_matches_model(case: Case) -> Iterator[str]:
-    """`client.wait_ms` is the longest wait or slow reply of any client, and of any producer or consumer at any partition."""
-    yield from wait_differs(case)
-
-
-@law("failures")
-def failed_share_matches_model(case: Case) -> Iterator[str]:
-    """`client.failed_share` is the share of failed requests of the worst client, without those that fail in the cold start."""
-    yield from failed_share_differs(case)
-
-
-@law("exact")
-def latency_matches_model(case: Case) -> Iterator[str]:
-    """The percentiles of `request.latency_ms` are those of all requests after the cold start."""
-    yield from latency_differs(case)
-
-
-@law("exact")
-def window_wait_matches_model(case: Case) -> Iterator[str]:
-    """In a window, `client.wait_ms` is the longest part of the run's waits and slow replies that lies within it."""
-    for window in WINDOW, "some":
-        yield from wait_differs(case, window)
-
-
-@law("exact")
-def window_latency_matches_model(case: Case) -> Iterator[str]:
-    """In a window, `request.latency_ms` has those of the run's requests that were sent within it."""
-    for window in WINDOW, "some":
-        yield from latency_differs(case, window)
-
-
-@law("exact")
-def window_omits_cold_start(case: Case) -> Iterator[str]:
-    """A window that begins with the run leaves the cold start out of its waits and latencies, as the run does."""
-    yield from wait_differs(case, "start")
-    yield from latency_differs(case, "start")
-
-
-@law("acks=0", "until", "until_repaired", "failures")
-def special_cases_match_model(case: Case) -> Iterator[str]:
-    """The figures also match if a producer uses acks=0, if a client stops during a fault, or if faults need a repair."""
+@law()
+def repair_lowers_no_figure(case: Case) -> Iterator[str]:
+    """With `until_repaired`, the wait and the failed share are at least what the trace shows."""
     require(case.seed % 5 == 0)
-    case.incident, change = case.copy(), ["until", "until_repaired", "acks=0"][case.seed // 10 % (3 if case.has_topics else 2)]
-    case.counts[change] += 1
-    if change == "acks=0":
-        workload(case.incident)["acks"] = "0"
-    elif change == "until":
-        workload(case.incident)["until"] = ms(parse_ms(case.incident["timeline"][0]["at"]) + 1000)
-    else:
-        case.incident["timeline"] = [fault | {"until_repaired": True} if "for" in fault else fault for fault in case.incident["timeline"]]
-    yield from wait_differs(case)
-    yield from failed_share_differs(case)
-    yield from latency_differs(case)
+    case.incident |= {"timeline": [fault | {"until_repaired": True} if "for" in fault else fault for fault in case.incident["timeline"]]}
+    run, metrics = reference_of(case), case.result()["metrics"]
+    for name, least in ("client.wait_ms", run.wait() / MS), ("client.failed_share", run.failed_share()):
+        if (metrics[name] or 0) < least - 1e-6:
+            yield f"{name} is {metrics[name]}, but the trace shows {least}"
+
+
+@law("Raft", "Kafka")
+def healthy_cluster_is_available(case: Case) -> Iterator[str]:
+    """A preset's cluster on a healthy network, without a fault, meets `availability >= 99.99%`."""
+    scenario = case.incident | {"timeline": [], "objectives": {"availability": ">= 99.99%"},
+                                "duration": ms(ordinary_failover_ms(case.incident) * case.chance.uniform(1, 3) + 10000)}
+    case.count("healthy", scenario)
+    objective = case.run("healthy", scenario)["objectives"][0]
+    if objective["answer"] != "met":
+        yield f"the objective is not met: {json.dumps(objective)}"

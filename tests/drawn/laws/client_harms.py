@@ -1,116 +1,106 @@
-"""Laws that compare the verdict of a run with the service that client_model.py finds in its trace.
+"""Laws that compare the verdict of a run with the service that client_reference.py finds in its trace. Times are in ns.
 
 The thresholds are those of reports/methods.md, with a margin of 10 % each way: a symptom must be clear to forbid a PASS,
 and a borderline one justifies a harm."""
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
-from itertools import chain, pairwise
+from itertools import pairwise
 from math import inf
 
-from client_model import HEALTHY_MS, Flow, Model, Request, Span
+from client_reference import OK, SECOND, UNDER_WAY, Flow, Request, Run, Span, overlap
 from incidents import with_lossy_node, with_objectives, with_recurring_fault
 from laws.case import Case, require
-from laws.client_figures import durations, model_of, windows_of
-from laws.reading import ROUNDING_MS, harms, row_end_ms
+from laws.client_figures import MS, reference_of, windows_of
+from laws.reading import ROUNDING_MS, harms
 from laws.runner import law
-from scenario_facts import (Json, actions_of, controller_names, election_timeout_ms, faults_of, has_topics, ms, node_names,
+from scenario_facts import (ZONES, Json, actions_of, controller_names, election_timeout_ms, faults_of, ms, node_names,
                             ordinary_failover_ms, parse_ms, workloads)
 
 CLEAR, BORDERLINE = 1.1, 0.9
 LONGEST_LIMIT_MS = 60000
 REDIAL_MS = 120000
 MEMBERSHIP_CHANGES = {"add-node", "remove-node", "replace-node"}
-BURST_MS = 50  # Replies that are closer together arrive in one burst.
 NODE_FAILURES = {"crash", "stop", "restart", "wipe", "destroy", "pause", "isolate", "partition", "disk-stall", "disk-full",
                  "new-address", "apply-stall"}
 # Each harm to clients needs one of these symptoms.
-SYMPTOMS = {"client-outage": {"long wait", "frequent outages"}, "clients-unserved": {"long wait"}, "backlog": {"backlog"},
+SYMPTOMS = {"client-outage": {"long silence", "frequent outages"}, "clients-unserved": {"long silence"}, "backlog": {"backlog"},
             "requests-failed": {"frequent failures"}, "records-dropped": {"dropped record"}}
 
 
-def interval_ms(scenario: Json, flow: Flow) -> float:
-    """Returns the time between the flow's requests. For a consumer, that is the time between one partition's records."""
-    load = scenario["clients"][flow.client - 1][flow.kind]
-    every = parse_ms(load["every"]) if "every" in load else max(parse_ms(one.get("every", "0ms")) for one in workloads(scenario))
-    return every * next((topic["partitions"] for topic in scenario.get("topics", []) if topic["name"] == load.get("topic")), 1)
+def when(start: float, end: float) -> str:
+    return f"from {start / MS:.0f} to {end / MS:.0f} ms"
 
 
-def limit_ms(scenario: Json, flow: Flow, after_failure: bool) -> float:
-    """A wait's limit "is an ordinary failover plus the request interval. If a leader, or a node that the client asked,
-    failed meanwhile, the client's `timeout` is added." It "adds up to 10 s, or 30 s for Kafka, and at most 60 s with the failover"."""
-    client, most = scenario["clients"][flow.client - 1], 30000 if has_topics(scenario) else 10000
-    timeout = min(most, parse_ms((client[flow.kind] if has_topics(scenario) else client).get("timeout", ms(most))))
-    failover = min(LONGEST_LIMIT_MS, ordinary_failover_ms(scenario) + after_failure * timeout)
-    return max(HEALTHY_MS, failover + interval_ms(scenario, flow))
+def failover(case: Case) -> int:
+    return max(SECOND, ordinary_failover_ms(case.incident) * MS)
 
 
-def node_failed(scenario: Json, result: Json, model: Model, flow: Flow, time: Span) -> bool:
-    """Returns whether "a leader, or a node that the client asked, failed meanwhile". That is Raft's leader, or one of the
-    client's topic. A consumer also asks its group's coordinator."""
-    topics = {scenario["clients"][flow.client - 1][flow.kind].get("topic"), *["__consumer_offsets"] * (flow.kind == "consume")}
-    asked = {one.node for one in flow.requests if time.start <= one.sent <= time.end}
-    asked |= {broker for topic in topics for broker in model.leaders.get(topic, ())}
-    failures = [(row["start_ms"], row_end_ms(row)) for row in result["outages"]
-                if row["subject"] == "leader" or row["subject"] != "client" and row["name"].rpartition("/")[0] in topics]
-    failures += [(one["at_ms"], one["end_ms"] or inf) for one in result["actions"]
-                 if one["do"] in NODE_FAILURES and "at_ms" in one and (one["do"] == "partition" or asked & set(one["nodes"]))]
-    return any(start < time.end and time.start <= end for start, end in failures)
+def interval(case: Case, flow: Flow) -> float:
+    """Returns the time between the flow's requests. A consumer's are the records of its topic's slowest producer."""
+    clients = reference_of(case).clients
+    own = clients[flow.client]
+    every = own["read_every_ns"] if flow.kind == "read" else own.get("every_ns") or \
+        max(one.get("every_ns", 0) for one in clients.values() if one["topic"] == own["topic"])
+    return every * next((topic["partitions"] for topic in case.incident.get("topics", []) if flow.partition and topic["name"] == own["topic"]), 1)
 
 
-def long_wait(scenario: Json, result: Json, model: Model, flow: Flow, scale: float) -> str | None:
-    """A slow record can also justify a harm: "A slow reply counts as a wait too." An acknowledgement of an earlier record
-    ends the wait, but does not show that the partition accepts writes."""
-    slow_records = model.slow_replies(flow, Span()) if scale == BORDERLINE and flow.kind == "produce" else ()
-    for time, length in chain(model.waits(flow), slow_records):
-        if scale == BORDERLINE:  # Only its next record shows a client that a partition has stalled.
-            is_long = length.high + interval_ms(scenario, flow) > scale * ordinary_failover_ms(scenario)
-        else:  # A consumer's fetch is sent before its record exists, so an earlier failure may hold it up.
-            asked = Span(time.start - (30000 if flow.kind == "consume" else interval_ms(scenario, flow)), time.end)
-            is_long = length.low > ordinary_failover_ms(scenario) and \
-                length.low > scale * limit_ms(scenario, flow, node_failed(scenario, result, model, flow, asked))
-        if is_long:
-            return f"from {time.start:.0f} to {time.end:.0f} ms"
-    return None
+def limit(case: Case, flow: Flow) -> float:
+    """A silence's limit "is an ordinary failover plus the client's `timeout`, together at most 60 s, plus its request interval"."""
+    timeout = min(reference_of(case).clients[flow.client]["timeout_ns"] or 0, (30 if case.has_topics else 10) * SECOND)
+    return min(LONGEST_LIMIT_MS * MS, failover(case) + timeout) + interval(case, flow)
 
 
-def frequent_outages(case: Case, model: Model, flow: Flow, scale: float) -> str | None:
+def silences(flow: Flow) -> Iterator[tuple[Span, float]]:
+    """Yields each "part of a wait in which no request of the flow succeeded", after the cold start, and its length."""
+    successes = sorted(one.ended for one in flow.requests if one.outcome == OK)
+    seen_until = flow.warm
+    for (start, end), pause in sorted(flow.waits()):
+        start = max(start, seen_until)
+        if start < end:
+            seen_until = end
+            for part in pairwise([start, *successes[bisect_right(successes, start):bisect_left(successes, end)], end]):
+                yield part, part[1] - part[0] - overlap(pause, part)
+
+
+def long_silence(case: Case, flow: Flow, scale: float) -> str | None:
+    """It is also a harm if "a partition cannot acknowledge for an ordinary failover", which only its next record shows."""
+    least = scale * failover(case) - interval(case, flow) if scale == BORDERLINE and case.has_topics else scale * limit(case, flow)
+    return next((when(*time) for time, length in silences(flow) if length > least), None)
+
+
+def frequent_outages(case: Case, flow: Flow, scale: float) -> str | None:
     """Finds where "Four or more outages together exceed the downtime budget", which is a tenth of their period, "plus 10 s or
-    ten election timeouts, whichever is less". It ignores "outages under 100 ms". Verdicts include the extra time, but
-    "shares of time [...] do not". The time in which a producer or rotating client "has yet to try a partition or node that
-    works [...] never counts against the downtime budget"."""
-    load, interval = case.incident["clients"][flow.client - 1][flow.kind], interval_ms(case.incident, flow)
-    untried = interval * (len(node_names(case.incident)) - 1) if load.get("ask") == "any" else \
-        interval if flow.kind == "produce" and not flow.partition else 0
-    # A partition's outage may begin just after one record, and only its next record shows it.
-    unseen = interval if flow.partition else 0
-    total, count, first, duration = 0.0, 0, 0.0, durations(case)[1]
-    for time, length in model.waits(flow):
-        if time.start <= duration and length.low - untried >= HEALTHY_MS * scale if scale == CLEAR else length.high >= 100 * scale:
-            if total <= (time.start - first) / 10:
-                total, count, first = 0.0, 0, time.start
-            total, count = total + (length.low - untried if scale == CLEAR else length.high + unseen), count + 1
-            if count >= 4 and total - (time.end - first) / 10 > min(10000, 10 * election_timeout_ms(case.incident)) * scale:
-                return f"{count} from {first:.0f} to {time.end:.0f} ms"
+    ten election timeouts, whichever is less". "A silence counts if it exceeds the request interval by 1 s." A partition's own
+    outages count from 100 ms, and may begin just after a record."""
+    every, budget = interval(case, flow), min(10000, 10 * election_timeout_ms(case.incident)) * MS * scale
+    least, added = (100 * MS, every) if scale == BORDERLINE and case.has_topics else (SECOND + every, -every)
+    total, count, first = 0.0, 0, 0.0
+    for (start, end), length in silences(flow):
+        if length >= least * scale and (start <= reference_of(case).duration or scale == BORDERLINE):
+            if total <= (start - first) / 10:
+                total, count, first = 0.0, 0, start
+            total, count = total + length + added, count + 1
+            if count >= 4 and total - (end - first) / 10 > budget:
+                return f"{count} {when(first, end)}"
     return None
 
 
-def round_ms(scenario: Json, flow: Flow) -> float:
-    """A round is "half a wait's limit, or the time of 20 requests if that is longer"."""
-    load = scenario["clients"][flow.client - 1][flow.kind]
-    return max(limit_ms(scenario, flow, True) / 2, 20 * parse_ms(load["every"]))
+def round_length(case: Case, flow: Flow) -> float:
+    """A round is "half a silence's limit, or the time of 20 requests if that is longer"."""
+    return max(limit(case, flow) / 2, 20 * interval(case, flow))
 
 
 def may_have_fault(result: Json, node: str | None, time: Span) -> bool:
-    """Failures at a node do not count "during a fault on it, and for up to two minutes after". A fault on another node may
+    """Failures at a node are excused "during its fault, and for two minutes of redialling after it". A fault on another node may
     hit their link, but only for twice its length after its end."""
-    for action in (action for action in result["actions"] if "at_ms" in action and action["at_ms"] <= time.end):
+    for action in (action for action in result["actions"] if "at_ms" in action and action["at_ms"] * MS <= time[1]):
         end = action["end_ms"] or inf
         if node in action["nodes"] or not action["nodes"] or action["do"] == "partition":
             end += REDIAL_MS
         else:
             end += 2 * (end - action["at_ms"])
-        if time.start <= end:
+        if time[0] <= end * MS:
             return True
     return False
 
@@ -120,92 +110,86 @@ def is_failing(requests: list[Request], failed: list[Request]) -> bool:
 
 
 def is_clearly_bad_round(case: Case, flow: Flow, requests: list[Request], time: Span) -> bool:
-    """Requests to faulty nodes count only if "most of the voters that the client asked fail so". The model does not
-    follow membership, so it leaves that open for a cluster with learners or spare nodes."""
-    failed = [one for one in requests if not one.ok and (one.led_since < inf or flow.kind == "produce")]
-    if not any(one.ok for one in requests) or not is_failing(requests, failed):
+    """Only failures "while a leader worked" count, and at faulty nodes only if "most of the voters asked fail so". The law
+    does not follow membership, so it leaves that open for a cluster with learners or spare nodes."""
+    failed = [one for one in requests if one.outcome != OK]
+    if len(failed) == len(requests) or not is_failing(requests, failed):
         return False
     if flow.kind == "produce":
         return True
+    outages = [(row["start_ms"] * MS, (row["end_ms"] or inf) * MS) for row in case.result()["outages"] if row["subject"] == "leader"]
+    failed = [one for one in failed if not any(start <= one.ended and one.sent <= end for start, end in outages)]
     voters, asked = set(controller_names(case.incident)), {one.node for one in requests}
     failing = [node for node in asked
                if is_failing([one for one in requests if one.node == node], [one for one in failed if one.node == node])]
     if asked <= voters and actions_of(case.incident).isdisjoint(MEMBERSHIP_CHANGES) and 2 * len(failing) > len(asked):
-        return True
+        return is_failing(requests, failed)
     healthy = {node for node in voters if not may_have_fault(case.result(), node, time)}
     return is_failing(requests, [one for one in failed if one.node in healthy])
 
 
 def clearly_frequent_failures(case: Case, flow: Flow, ended: list[Request]) -> str | None:
-    """Finds where "Over 5 % of a client's requests fail in consecutive rounds, for longer than two rounds". The symptom is
-    clear if it lasts for four rounds, wherever in that time a round begins."""
-    length, steps = round_ms(case.incident, flow), 4
+    """Finds where "Over 5 % of a client's requests fail in three consecutive" rounds. The symptom is clear if it lasts for four
+    rounds, wherever in that time a round begins."""
+    length, steps = round_length(case, flow), 4
     sent, first = [one.sent for one in ended], 0.0
     for step in range(int(steps * sent[-1] / length) if sent else 0):
-        time = Span(step * length / steps, (step / steps + 1) * length)
-        if not is_clearly_bad_round(case, flow, ended[bisect_left(sent, time.start):bisect_left(sent, time.end)], time):
-            first = time.end
-        elif time.end - first >= 4 * length:
-            return f"from {first:.0f} to {time.end:.0f} ms"
+        start, end = step * length / steps, (step / steps + 1) * length
+        if not is_clearly_bad_round(case, flow, ended[bisect_left(sent, start):bisect_left(sent, end)], (start, end)):
+            first = end
+        elif end - first >= 4 * length:
+            return when(first, end)
     return None
 
 
-def borderline_frequent_failures(scenario: Json, flow: Flow, ended: list[Request]) -> str | None:
-    """Finds two failures that are nearly two rounds apart, with nearly 5 % of failures between them."""
-    failures, length = [i for i, one in enumerate(ended) if not one.ok], round_ms(scenario, flow)
+def borderline_frequent_failures(case: Case, flow: Flow, ended: list[Request]) -> str | None:
+    """Finds two failures that are nearly a round apart, with nearly 5 % of failures between them."""
+    failures, length = [i for i, one in enumerate(ended) if one.outcome != OK], round_length(case, flow)
     for position, first in enumerate(failures):
         for count, last in enumerate(failures[position:], 1):
-            if ended[last].sent - ended[first].sent > 2 * length * BORDERLINE and 20 * count > (last - first + 1) * BORDERLINE:
-                return f"from {ended[first].sent:.0f} to {ended[last].sent:.0f} ms"
+            if ended[last].sent - ended[first].sent > length * BORDERLINE and 20 * count > (last - first + 1) * BORDERLINE:
+                return when(ended[first].sent, ended[last].sent)
     return None
 
 
-def backlog(scenario: Json, flow: Flow, ended: list[Request], scale: float) -> str | None:
-    """Finds where "Most successful requests take over 1 s, for longer than an ordinary failover". Replies in one burst "count
-    as at most one slow reply for `backlog`, which needs three". A consumed record needs a write and a fetch, so it may take
-    twice as long. One quick success ends a clear backlog. A borderline one ends at four in a row, once most were quick."""
-    slow_ms = HEALTHY_MS * scale * (2 if flow.kind == "consume" else 1)
-    slow: list[float] = []  # These are the times of the period's slow replies.
-    quick = in_a_row = 0
-    for one in sorted((one for one in ended if one.ok), key=lambda one: one.ended):
-        if one.ended - one.sent <= slow_ms:
-            quick, in_a_row = quick + bool(slow), in_a_row + 1
-            if scale == CLEAR or in_a_row >= 4 and quick >= len(slow):
-                slow, quick = [], 0
-            continue
-        slow.append(one.ended)
-        in_a_row = 0
-        if one.ended - slow[0] > ordinary_failover_ms(scenario) * scale and \
-                (scale == BORDERLINE or sum(later - earlier > BURST_MS for earlier, later in pairwise(slow)) >= 2):
-            return f"from {slow[0]:.0f} to {one.ended:.0f} ms"
+def backlog(case: Case, flow: Flow, ended: list[Request], scale: float) -> str | None:
+    """Finds where "Most successes take over 1 s, or 2 s for a consumer, in four consecutive thirds of an ordinary failover that
+    have any". A clear backlog has five. A consumer's records of one fetch are one success."""
+    length, slow = failover(case) // 3, SECOND * scale * (2 if flow.kind == "consume" else 1)
+    successes = [(one.ended, one.sent) for one in ended if one.outcome == OK]
+    rounds: dict[float, list[bool]] = defaultdict(list)
+    for end, sent in sorted(dict(reversed(successes)).items() if flow.kind == "consume" else successes):
+        rounds[end // length].append(end - sent > slow)
+    in_a_row = 0
+    for number, are_slow in rounds.items():
+        in_a_row = in_a_row + 1 if 2 * sum(are_slow) > len(are_slow) else 0
+        if in_a_row >= (5 if scale == CLEAR else 4):
+            return f"until {(number + 1) * length / MS:.0f} ms"
     return None
 
 
-def whole_producers(model: Model) -> list[Flow]:
+def whole_producers(run: Run) -> list[Flow]:
     """Returns each producer's records for all partitions as one flow."""
-    records: dict[int, list[Request]] = defaultdict(list)
-    for flow in model.flows:
-        if flow.kind == "produce" and flow.has_replies:
-            records[flow.client] += flow.requests
-    return [Flow(client, "produce", None, True, sorted(own, key=lambda one: one.sent)) for client, own in records.items()]
+    flows: dict[int, Flow] = {}
+    for flow in (flow for flow in run.flows if flow.kind == "produce"):
+        whole = flows.setdefault(flow.client, Flow(flow.client, "produce", None, flow.has_replies, [], flow.warm, flow.end))
+        whole.requests, whole.warm = sorted(whole.requests + flow.requests, key=lambda one: one.sent), min(whole.warm, flow.warm)
+    return list(flows.values())
 
 
 def symptoms(case: Case, scale: float) -> dict[str, str]:
     """Returns where the clients of the incident had each symptom."""
-    scenario, model = case.incident, model_of(case)
+    run = reference_of(case)
     found: dict[str, str] = {}
-    for flow in model.flows + whole_producers(model):
-        warm = model.warm(flow).high if scale == CLEAR else model.warm(flow).low
-        ended = [one for one in flow.requests if one.sent >= warm and one.ended < inf]
-        seen = {"long wait": long_wait(scenario, case.result(), model, flow, scale),
-                "frequent outages": frequent_outages(case, model, flow, scale),
-                "backlog": backlog(scenario, flow, ended, scale)}
+    for flow in run.flows + whole_producers(run):
+        ended = [one for one in flow.requests if one.sent >= flow.warm and one.outcome != UNDER_WAY]
+        seen = {"long silence": long_silence(case, flow, scale), "frequent outages": frequent_outages(case, flow, scale),
+                "backlog": backlog(case, flow, ended, scale)}
         if flow.has_replies and not flow.partition:
-            seen["frequent failures"] = clearly_frequent_failures(case, flow, ended) if scale == CLEAR else \
-                borderline_frequent_failures(scenario, flow, ended)
+            seen["frequent failures"] = (clearly_frequent_failures if scale == CLEAR else borderline_frequent_failures)(case, flow, ended)
         if flow.has_replies and flow.kind == "produce":
-            seen["dropped record"] = next((f"at {one.ended:.0f} ms" for one in flow.requests if not one.ok and one.ended < inf), None)
-        found |= {symptom: f"{flow}, {where}" for symptom, where in seen.items() if where}
+            seen["dropped record"] = next((when(one.sent, one.ended) for one in flow.requests if one.outcome not in (OK, UNDER_WAY)), None)
+        found |= {symptom: f"client {flow.client} ({flow.partition or flow.kind}), {where}" for symptom, where in seen.items() if where}
     return found
 
 
@@ -228,9 +212,9 @@ def verdict_differs(case: Case) -> Iterator[str]:
     yield from (f"no client sees {harm['name']}: {harm['text']}" for harm in reported if SYMPTOMS[harm["name"]].isdisjoint(borderline))
 
 
-@law("PASS", "long wait")
+@law("PASS", "long silence")
 def verdict_matches_service(case: Case) -> Iterator[str]:
-    """A run does not pass if a client had a long wait, frequent outages or failures, a backlog, or dropped a record.
+    """A run does not pass if a client had a long silence, frequent outages or failures, a backlog, or dropped a record.
     And a run has a harm to clients only if some client had that symptom."""
     yield from verdict_differs(case)
 
@@ -271,29 +255,39 @@ def brief_fault_hides_no_bad_links(case: Case) -> Iterator[str]:
 def prompt_service_has_quorum(case: Case) -> Iterator[str]:
     """If every request of a writing Raft client succeeds within 1 s, the run has no harm that needs a missing leader.
     If that holds for all clients, the cluster also survived."""
-    model = model_of(case)
-    prompt = [flow for flow in model.flows if all(one.ok and one.ended - one.sent < HEALTHY_MS or model.end - one.sent < HEALTHY_MS
-                                                  for one in flow.requests if one.sent >= model.warm(flow).high)]
+    run = reference_of(case)
+    prompt = [flow for flow in run.flows if all(one.outcome in (OK, UNDER_WAY) and min(one.ended, flow.end) - one.sent < SECOND
+                                                for one in flow.requests if one.sent >= flow.warm)]
     require(any(flow.kind == "propose" for flow in prompt))
-    impossible = {"no-leader", "long-outage", *["not-survived"] * (len(prompt) == len(model.flows))}
+    impossible = {"no-leader", "long-outage", *["not-survived"] * (len(prompt) == len(run.flows))}
     for harm in sorted(harms(case.result()) & impossible):
         yield f"every request succeeds promptly, but the run has the harm {harm}"
 
 
+@law("Raft", "Kafka")
+def slow_service_is_no_outage(case: Case) -> Iterator[str]:
+    """A lasting delay that fails no request never gives `clients-unserved`."""
+    start = parse_ms(case.incident["timeline"][0]["at"])
+    slow = f"zone:{case.chance.choice(ZONES[:2])}" if case.chance.random() < 0.6 else case.chance.choice(node_names(case.incident))
+    delay = {"at": ms(start), "do": "delay", "from": slow, "both": True,
+             "add": ms(election_timeout_ms(case.incident) * case.chance.uniform(0.02, 0.25))}
+    case.incident |= {"timeline": [delay], "duration": ms(start + ordinary_failover_ms(case.incident) * case.chance.uniform(0.1, 2))}
+    require(all(one.outcome in (OK, UNDER_WAY) for _, one in reference_of(case).requests(inf)))
+    case.count("slow", case.incident)
+    yield from (harm["text"] for harm in case.result()["harms"] if harm["name"] == "clients-unserved")
+
+
 @law("met")
-def met_objective_matches_model(case: Case) -> Iterator[str]:
-    """A run meets no objective on waits, failed requests or the highest latency that the model misses."""
-    model, windows = model_of(case), windows_of(case)
+def met_objective_matches_reference(case: Case) -> Iterator[str]:
+    """A run meets no objective on waits, failed requests or the highest latency that the reference misses."""
+    run = reference_of(case)
+    figures = {f"client.wait_ms{name}": run.wait(window) / MS for name, window in windows_of(case).items()}
+    figures |= {"client.failed_share": run.failed_share(), "request.latency_ms.max": (run.latency(1) or 0) / MS}
     for objective in case.run("objectives", with_objectives(case.incident))["objectives"]:
-        metric, _, window = objective["name"].partition("@")
-        if objective["answer"] != "met":
-            continue
-        right = model.longest_wait(windows.get(window, Span()))[0] if metric == "client.wait_ms" else \
-            model.failed_share(*durations(case)) if metric == "client.failed_share" else \
-            model.latency(1, Span(), *durations(case)) if metric == "request.latency_ms.max" else None
-        case.counts["met"] += right is not None
-        if right and right.low > objective["limit"] + ROUNDING_MS:
-            yield f"{objective['name']} is at least {right.low:g}, but its limit of {objective['limit']:g} is met"
+        if objective["answer"] == "met" and objective["name"] in figures:
+            case.counts["met"] += 1
+            if figures[objective["name"]] > objective["limit"] + ROUNDING_MS:
+                yield f"{objective['name']} is {figures[objective['name']]:g}, but its limit of {objective['limit']:g} is met"
 
 
 @law()
@@ -303,8 +297,7 @@ def untested_objective_is_no_pass(case: Case) -> Iterator[str]:
     first_fault = parse_ms(case.incident["timeline"][0]["at"])
     case.incident |= {"clients": [{"propose": {"every": "100ms", "until": ms(first_fault * 0.8)}, "timeout": "200ms"}],
                       "objectives": {"client.wait_ms": "<= 60s"}}
-    model = model_of(case)
-    require(all(one.ended < model.first_action < inf for flow in model.flows for one in flow.requests))
+    require(case.records("action_begin") and all(one.ended < first_fault * MS for _, one in reference_of(case).requests(inf)))
     if case.result()["judgement"]["word"] == "PASS":
         yield "the run passes, although no request met a fault"
 
@@ -315,11 +308,10 @@ def met_objective_needs_no_repair(case: Case) -> Iterator[str]:
     beyond that limit."""
     fault = case.keep_first_fault()
     require(case.seed % 4 == 3 and "for" in fault and fault["do"] in NODE_FAILURES)
-    limit = 2 * LONGEST_LIMIT_MS
-    case.incident |= {"timeline": [fault | {"until_repaired": True}], "objectives": {"client.wait_ms": f"<= {ms(limit)}"}}
+    most = 2 * LONGEST_LIMIT_MS
+    case.incident |= {"timeline": [fault | {"until_repaired": True}], "objectives": {"client.wait_ms": f"<= {ms(most)}"}}
     require(case.result()["objectives"][0]["answer"] == "met")
-    case.incident |= {"timeline": [fault | {"for": ms(parse_ms(fault["for"]) + limit)}],
-                      "duration": ms(parse_ms(case.incident["duration"]) + limit)}
-    wait, where = model_of(case).longest_wait()
-    if wait.low > limit:
-        yield f"the objective is met, but a later repair gives {where}"
+    case.incident |= {"timeline": [fault | {"for": ms(parse_ms(fault["for"]) + most)}],
+                      "duration": ms(parse_ms(case.incident["duration"]) + most)}
+    if (wait := reference_of(case).wait() / MS) > most:
+        yield f"the objective is met, but a later repair gives a wait of {wait:.0f} ms"
