@@ -107,6 +107,26 @@ holds "and the actions' number" grep -qE '"[0-9]+ scenario actions: [0-9]+ crash
     "$folder/wide/wide-seed1.dat"
 holds "quietly, too" only_verdict
 
+cat >"$folder/served.json" <<'PLAN'
+{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "clients": [{"propose": {"every": "50ms"}}],
+ "timeline": [{"at": "10s", "do": "crash", "node": ["n1", "n2"], "for": "8s"}]}
+PLAN
+holds "a run with a client is drawn" drawn 0 "$folder/served.json" --out "$folder/served"
+holds "with the clients' data" left "$folder/served" html dat gp svg png pdf csv
+holds "which it lists" is_said served-seed1.clients.csv out
+"$program" run "$folder/served.json" --format json >"$folder/served.out"
+holds "failures lie under their fault, and the chart has the run's figures" python3 -c "
+import csv, json, xml.etree.ElementTree as tree
+metrics = json.load(open('$folder/served.out'))['metrics']
+rows = [{key: float(cell or 0) for key, cell in row.items()} for row in csv.DictReader(open('$folder/served/served-seed1.clients.csv'))]
+failed = [row for row in rows if any(list(row.values())[7:-3])]
+assert failed and all(9.5 <= row['sent_from_s'] < 18 for row in failed), failed
+assert max(row['slowest_ms'] for row in rows) == metrics['client.slowest_ms']
+words = [words.strip() for words in tree.parse('$folder/served/served-seed1.svg').getroot().itertext()]
+for wanted in ('longest wait: %.3g s' % (metrics['client.wait_ms'] / 1000), 'failed: timeout', 'succeeded after over 1 s', '10 s'):
+    assert wanted in words, wanted
+assert not {'clients', 'failed', 'extra time'} & set(words)"
+
 holds "a run with harms is drawn" drawn 0 i10-election-churn --out "$folder/churn"
 holds "its subtitle is amber, and names a harm" grep -q "WARN  as expected.*no working leader.*#a86400" "$folder"/churn/*.gp
 holds "what one line cannot hold is on a second" grep -q '^set label "[a-z0-9(][a-z0-9.,( ]*winner)".*#a86400' "$folder"/churn/*.gp

@@ -42,7 +42,8 @@ function recordCanvasCalls() {
   };
   CanvasRenderingContext2D.prototype.fillText = function (words, x, y) {
     const {width} = this.measureText(words);
-    globalThis.drawn.push({words, x, y, width, left: this.textAlign === 'center' ? x - width / 2 : x});
+    if (this.canvas.id === 'clients-view') (globalThis.clientWords ??= new Set()).add(words);
+    else globalThis.drawn.push({words, x, y, width, left: this.textAlign === 'center' ? x - width / 2 : x});
     fillText.call(this, words, x, y);
   };
   CanvasRenderingContext2D.prototype.moveTo = function (x, y) {

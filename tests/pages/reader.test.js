@@ -127,3 +127,15 @@ test('a long run that opens on its slowest request has the timers and logs of th
   assert.doesNotMatch(await text(page, '#nodes'), /\?/);
   assert.doesNotMatch(await text(page, '#outages'), /after 0 ms/);
 });
+
+test('a page shows what clients saw, saves it as CSV, and shows a clicked moment above', async () => {
+  const url = plotOwn('served', longFault('all')), page = await open(url), words = await page.evaluate(() => [...globalThis.clientWords].join('|'));
+  for (const wanted of [/isolate/, /Latency of successful requests/, /longest wait: 7\d/, /\|100 ms\|/, /\|n\d/]) assert.match(words, wanted);
+  assert.match(await text(page, '#clients-key'), /succeeded[^]*failed: /);
+  const [saved] = await Promise.all([page.waitForEvent('download'), page.locator('#clients-csv').click()]);
+  assert.equal(readFileSync(await saved.path(), 'utf8'), readFileSync(fileURLToPath(url).replace(/html$/, 'clients.csv'), 'utf8'));
+  await page.locator('#clients-view').click();
+  assert.match(await text(page, '#clock'), /^5\d\./);
+  assert.deepEqual(page.wrong, []);
+  assert.ok(await (await open(plot('split-vote'))).locator('#clients').isHidden());
+});

@@ -13,7 +13,8 @@ enum { ROW = 20, BRACKET = 8, GAP = 10, LATENCY_PANEL = 112, RATE_PANEL = 84, LE
 
 static const struct view_colour ink = {"#000000", "ink"}, grey = {"#777777", "quiet"},
                                 grid = {"#e0e0e0", "line"}, tint = {"#fbefe6", "part-2"},
-                                range = {"#a9c9ea", "range"}, median = {"#12467f", "tell"};
+                                edge = {"#e8b08a", "other"}, range = {"#a9c9ea", "range"},
+                                median = {"#12467f", "tell"};
 
 /* The classes from the bottom up. Requests that were sent just before the end are not drawn. */
 static const struct {
@@ -39,6 +40,7 @@ _Static_assert(countof(stack) == CLASS_COUNT - 1, "every other class has a colou
 struct layout {
     const struct run *run;
     const struct request_columns *columns;
+    struct results results;
     struct client_view view; /* its height grows with each part */
 };
 
@@ -101,11 +103,12 @@ static double add_panel(struct layout *layout, uint32_t height)
 {
     const struct cluster_state *cluster = layout->run->cluster;
     double top = layout->view.height + GAP / 2.0, bottom = top + height;
-    for (const struct deed *deed = cluster->deeds; deed < cluster->deeds + cluster->deed_count;
-         deed++) {
+    for (size_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
         const struct interval time = {deed->began_ns,
                                       deed->running ? deed->began_ns : deed->ended_ns};
-        add_box(layout, (struct view_box){time, top, bottom, tint});
+        add_box(layout,
+                (struct view_box){time, top, bottom, interval_length_ns(time) ? tint : edge});
     }
     layout->view.height += GAP / 2 + height;
     return bottom;
@@ -132,17 +135,14 @@ static void add_longest_wait(struct layout *layout)
 {
     const struct run *run = layout->run;
     const struct metric_ref metric = metric_named(RESULTS_WAIT);
-    const struct value wait = measure_value(run->measures, &metric, 0);
-    const struct run_part part = measure_part(run->measures, &metric, 0, wait);
-    if (wait.known && part.kind)
-        add_bracket(
-            layout, part.time,
-            str("longest wait: %s%s", str_span_ms(wait.number), waiter_text(run->scenario, part)),
-            ink);
+    const struct run_part part = measure_part(run->measures, &metric, 0, (struct value){0});
+    const char *length = result_time_text(layout->results.waits.longest);
+    if (part.kind)
+        add_bracket(layout, part.time,
+                    str("longest wait: %s%s", length, waiter_text(run->scenario, part)), ink);
 }
 
-/* The axis begins at a power of ten, and always includes 1 s, so that healthy latencies look low.
- */
+/* The axis spans whole powers of ten. It includes 1 s, so that healthy latencies look low. */
 static struct axis latency_axis(const struct request_columns *columns)
 {
     struct axis axis = {.log = true, .from = 10 * NS_PER_MS, .to = LONG_WAIT_NS};
@@ -151,9 +151,9 @@ static struct axis latency_axis(const struct request_columns *columns)
         while (column->latencies.total && (double)column->fastest_ns < 1.2 * axis.from &&
                axis.from > 100 * NS_PER_US)
             axis.from /= 10;
-        axis.to = fmax(axis.to, (double)column->slowest_ns);
+        while ((double)column->slowest_ns > axis.to)
+            axis.to *= 10;
     }
-    axis.to *= 1.2;
     return axis;
 }
 
@@ -231,7 +231,7 @@ static uint32_t add_stack(struct layout *layout, uint32_t index, double bottom, 
 
 static void add_rates(struct layout *layout)
 {
-    add_heading(layout, "Requests per second, by time of sending");
+    add_heading(layout, "Requests sent per second, by outcome");
     double bottom = add_panel(layout, RATE_PANEL), most = highest_rate(layout->columns);
     double step = tick_step(5 * most);
     uint32_t drawn = 0;
@@ -249,14 +249,13 @@ static void add_rates(struct layout *layout)
 
 struct client_view lay_out_client_view(const struct run *run, const struct request_columns *columns)
 {
-    struct layout layout = {run, columns, {0}};
     if (!columns->count)
-        return layout.view;
-    const struct results results = results_of_run(run);
-    layout.view.summary = str_capital(clients_text(&results));
-    const struct interval extra = {run->duration_ns, run->simulated_ns};
+        return (struct client_view){0};
+    struct layout layout = {run, columns, .results = results_of_run(run)};
+    layout.view.summary = clients_text(&layout.results);
     if (run_extra_time_ns(run) >= columns->width_ns)
-        add_bracket(&layout, extra, "extra time", grey);
+        add_bracket(&layout, (struct interval){run->duration_ns, run->simulated_ns}, "extra time",
+                    grey);
     add_latencies(&layout);
     add_rates(&layout);
     return layout.view;

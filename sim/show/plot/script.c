@@ -597,7 +597,7 @@ static uint32_t clients(const struct sheet *sheet)
     if (!view->height)
         return 0;
     const struct strs summary = wrapped(view->summary, PLOT_RIGHT - PLOT_LEFT);
-    uint32_t top = sheet->clients + GAP / 2 + (uint32_t)summary.count * LINE;
+    uint32_t top = sheet->clients + GAP + (uint32_t)summary.count * LINE;
     uint32_t end = top + view->height + CLIENTS_AXIS;
     end += clients_legend(sheet, end) + GAP;
     if (!sheet->out)
@@ -607,10 +607,12 @@ static uint32_t clients(const struct sheet *sheet)
             "left font ',10'");
     for (size_t i = 0; i < view->label_count; i++)
         put_view_label(sheet, &view->labels[i], top);
+    put(sheet, PLOT_LEFT - 16, top + view->height + 18, "sent at (s)",
+        "right font ',10' tc rgb '" GREY "'");
     begin_panel(sheet, top, top + view->height);
     fprintf(sheet->out,
             "set yrange [%u:0]\nunset ytics\nset border 1 lc rgb '" GREY "'\n"
-            "set xtics nomirror out scale 0.6 offset 0,0.3 font ',10' format '%%g s'\n"
+            "set xtics nomirror out scale 0.6 offset 0,0.3 font ',10' format '%%g'\n"
             "plot data index %d using 1:3:1:2:3:4:5 with boxxyerror lc rgb variable fs solid\n"
             "unset label\nunset object\n",
             view->height, BLOCK_CLIENTS);

@@ -437,19 +437,13 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
                               KEY("text", describe_objective_value(&answers.items[i]))));
 }
 
-static void add_wait_box_json(const struct run *run, const struct results *results, cJSON *tree)
+static void add_wait_box_json(const struct results *results, cJSON *tree)
 {
-    /* The timeline may name a request that took longer than this wait. */
-    const char *meaning = run->cluster->deed_count && !run->scenario->elector
-                              ? "the longest time without service; one request can take longer "
-                                "while other nodes answer"
-                              : "the longest";
     if (results->waits.count)
-        ADD_KEYS(tree,
-                 KEY("wait",
-                     OBJECT(KEY("what", clients_wait_name(results)),
-                            KEY("value", result_time_text(results->waits.longest)),
-                            KEY("caption", JOIN("; ", meaning, clients_failures_text(results))))));
+        ADD_KEYS(tree, KEY("wait", OBJECT(KEY("what", clients_wait_name(results)),
+                                          KEY("value", result_time_text(results->waits.longest)),
+                                          KEY("caption", JOIN("; ", "the longest",
+                                                              clients_failures_text(results))))));
 }
 
 cJSON *page_data_json(const struct page_source *source)
@@ -459,7 +453,7 @@ cJSON *page_data_json(const struct page_source *source)
     add_objectives_json(source->report->run, tree);
     const struct results results = results_of_run(source->report->run);
     results_add_boxes_json(&results, tree);
-    add_wait_box_json(source->report->run, &results, tree);
+    add_wait_box_json(&results, tree);
     add_system_and_checks_json(source->report->run, tree);
     add_broken_rule(source, tree);
     picture_add_names(tree);

@@ -15,7 +15,7 @@ function drawClientShapes(whole, top) {
   }
   for (const {at, y, words, kind} of labels)
     if (kind === 'tick') writeInMargin(whole, words, top + y);
-    else addLabel(whole, {texts: [words, words.replace(/(,| \().*/, '')], x: timeToX(whole, at) - PADDING, ys: [top + y + 4],
+    else addLabel(whole, {texts: [words, words.replace(/ \(.*/, '')], x: timeToX(whole, at) - PADDING, ys: [top + y + 4],
       font: kind === 'heading' ? BOLD : PLAIN, colour: 'ink'});
 }
 

@@ -26,7 +26,8 @@ static enum drawn draw_worst(const struct study *study, const char *folder, stru
 
 const struct chart chart_timeline = {
     .name = "timeline",
-    .caption = "One run over time: what happened to the cluster, and the role of each node.",
+    .caption = "One run over time: what happened to the cluster and any clients, and the role of "
+               "each node.",
     .place = PLACE_WORST,
     .answers = ANSWERS_HOW,
     .draw = draw_worst,
