@@ -68,6 +68,7 @@ TEST(a_request_is_slow_or_overdue_only_after_a_second_and_never_in_the_cold_star
     const uint64_t wanted[CLASS_COUNT] = {
         [REQUEST_OK] = 1,    [CLASS_SLOW] = 1,   [REQUEST_UNDER_WAY] = 1,
         [CLASS_OVERDUE] = 1, [REQUEST_LOST] = 2, [CLASS_COLD] = 2};
+    request_columns_finish(&columns, 2 * NS_PER_S);
     ck_assert_mem_eq(columns.items[0].counts, wanted, sizeof wanted);
     request_columns_close(&columns);
 }
@@ -111,6 +112,7 @@ TEST(a_run_without_a_success_says_so_and_one_without_a_client_has_no_view)
     const struct client_view view =
         view_of(ETCD CLIENT "'timeline': [{'at': '0s', 'do': 'crash', 'node': ['n1', 'n2']}]");
     ck_assert(find_label(&view, "No request succeeded") && find_label(&view, "longest wait"));
+    ck_assert_str_eq(view.keys[view.key_count - 1].name, "failed: timeout");
     ck_assert_uint_eq(view_of(ETCD "'seed': 1").height, 0);
 }
 

@@ -19,8 +19,6 @@ const char *request_class_name(uint32_t id)
 
 static uint32_t class_of(const struct client_request *request)
 {
-    if (request->is_cold)
-        return CLASS_COLD;
     if (request_failed(request) || request_latency_ns(request) <= LONG_WAIT_NS)
         return request->outcome;
     return request->outcome == REQUEST_OK ? CLASS_SLOW : CLASS_OVERDUE;
@@ -36,8 +34,10 @@ static void widen_range(struct request_column *column, uint64_t fastest_ns, uint
 /* Moves all requests of one column to another. */
 static void move_requests(struct request_column *from, struct request_column *to)
 {
-    for (uint32_t id = 0; id < CLASS_COUNT; id++)
+    for (uint32_t id = 0; id < CLASS_COUNT; id++) {
         to->counts[id] += from->counts[id];
+        to->cold_counts[id] += from->cold_counts[id];
+    }
     if (from->latencies.total)
         widen_range(to, from->fastest_ns, from->slowest_ns);
     for (size_t i = 0; i < from->latencies.size; i++)
@@ -71,7 +71,7 @@ static void add_request(void *state, const struct client_request *request)
     struct request_column *column = column_at(columns, request->sent_ns);
     columns->total++;
     columns->any_succeeded |= request->outcome == REQUEST_OK;
-    column->counts[class_of(request)]++;
+    (request->is_cold ? column->cold_counts : column->counts)[class_of(request)]++;
     if (request->outcome != REQUEST_OK || request->is_cold)
         return;
     widen_range(column, request_latency_ns(request), request_latency_ns(request));
@@ -97,6 +97,10 @@ void request_columns_finish(struct request_columns *columns, uint64_t end_ns)
     columns->count = (uint32_t)max_u64((end_ns + columns->width_ns / 2) / columns->width_ns, 1);
     if (columns->count < REQUEST_COLUMNS_MAX)
         move_requests(&columns->items[columns->count], &columns->items[columns->count - 1]);
+    for (uint32_t i = 0; i < columns->count; i++)
+        for (uint32_t id = 0; id < CLASS_COUNT; id++)
+            columns->items[i].counts[columns->any_succeeded ? CLASS_COLD : id] +=
+                columns->items[i].cold_counts[id];
 }
 
 void request_columns_close(struct request_columns *columns)
@@ -124,7 +128,6 @@ static const char *in_unit(uint64_t ns, uint64_t unit_ns)
     return str("%.12g", (double)ns / (double)unit_ns);
 }
 
-/* No cell needs quotes: each is a number or one of raftsim's own names. */
 const char *request_columns_csv(const struct request_columns *columns)
 {
     struct text csv = {0};

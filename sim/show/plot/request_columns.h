@@ -13,13 +13,15 @@ enum { REQUEST_COLUMNS_MAX = 250 };
 enum {
     CLASS_OVERDUE = REQUEST_RESULT_COUNT, /* under way at the end, for over LONG_WAIT_NS */
     CLASS_SLOW,                           /* succeeded after over LONG_WAIT_NS */
-    CLASS_COLD,                           /* sent in its client's cold start */
+    CLASS_COLD, /* sent in a cold start, unless no request ever succeeded */
     CLASS_COUNT
 };
 const char *request_class_name(uint32_t id);
 
 struct request_column {
     uint64_t counts[CLASS_COUNT];
+    uint64_t
+        cold_counts[CLASS_COUNT]; /* by outcome; request_columns_finish adds them to `counts` */
     /* These cover the successes after the cold start. */
     struct time_counts latencies;
     uint64_t fastest_ns, slowest_ns;
@@ -45,7 +47,7 @@ uint64_t request_column_end_ns(const struct request_columns *columns, uint32_t i
 /* The column must have a success. */
 uint64_t request_column_median_ns(const struct request_column *column);
 
-/* Returns a table with a row per column. */
+/* Returns a table with a row per column. It has no text from users, so no cell needs quotes. */
 const char *request_columns_csv(const struct request_columns *columns);
 /* Returns NAME.clients.csv, the name of that table beside the chart NAME. */
 const char *request_columns_file_name(const char *name);
