@@ -102,6 +102,15 @@ bool sums_are_comparable(const char *metric, const struct scenario *before,
             before->node_count >= after->node_count);
 }
 
+static bool can_requests_time_out(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].kind == CLIENT_PRODUCES ||
+            client_needs_replies(&scenario->clients[i]))
+            return true;
+    return false;
+}
+
 /* Returns true if the clients of both scenarios are alike enough to compare this metric. It is
  * enough that one client waits for acknowledgements in both scenarios, even if other clients
  * switch to acks=0. */
@@ -111,6 +120,9 @@ static bool clients_are_comparable(const struct criterion *row, const struct sce
     /* Do not compare if only one scenario has consumers: a consumer always waits longer than its
      * producer, which would look like a regression. */
     if (row->counts_consumers && !one->consumer_count != !other->consumer_count)
+        return false;
+    /* Without deadlines, an outage that only delays commands fails fewer than a quick failover. */
+    if (row->of_failures && !(can_requests_time_out(one) && can_requests_time_out(other)))
         return false;
     bool same_waits = any_sends_without_acks(one) == any_sends_without_acks(other);
     bool same_partitions = true;
