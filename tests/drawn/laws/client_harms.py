@@ -272,7 +272,7 @@ def slow_service_is_no_outage(case: Case) -> Iterator[str]:
     delay = {"at": ms(start), "do": "delay", "from": slow, "both": True,
              "add": ms(election_timeout_ms(case.incident) * case.chance.uniform(0.02, 0.25))}
     case.incident |= {"timeline": [delay], "duration": ms(start + ordinary_failover_ms(case.incident) * case.chance.uniform(0.1, 2))}
-    require(all(one.outcome in (OK, UNDER_WAY) for _, one in reference_of(case).requests(inf)))
+    require(not case.result()["metrics"]["client.failed_share"])
     case.count("slow", case.incident)
     yield from (harm["text"] for harm in case.result()["harms"] if harm["name"] == "clients-unserved")
 
