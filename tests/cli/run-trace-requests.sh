@@ -64,3 +64,17 @@ holds "a record for a dead leader has no connection" kinds_are topic request_fai
     '"do": "crash", "node": "partition-leader:a/0", "for": "4s"' --set 'clients[0].produce.until=8s'
 holds "a record for an offline partition has no leader" kinds_are topic request_failed '"no leader"' \
     '"do": "stop", "node": "partition-leader:a/0"' --set 'topics[0]={"name": "a", "partitions": 1, "replication_factor": 1}'
+holds "a dial that times out is no connection" kinds_are topic retried '"no connection", "timeout"' \
+    '"do": "pause", "node": "partition-leader:a/0", "for": "3s"' --set 'clients[0].produce.give_up=10s'
+holds "a record that finds no room in the buffer says so" kinds_are topic request_failed '"buffer full"' \
+    '"do": "stop", "node": "partition-follower:a/0"' --set 'clients[0].produce.buffer=16KiB' --set 'clients[0].produce.give_up=200s' \
+    --set duration=70s
+
+# The cold start of a partition that never gets a leader must not hide its failures.
+counts_all_failures() {
+    "$program" run "$folder/topic.json" --format json --set 'timeline=[{"at": "10ms", "do": "isolate", "node": "b2"}]' \
+        --set 'topics[0]={"name": "a", "partitions": 2, "replication_factor": 1}' --set 'clients[0].produce.from=15s' \
+        --set 'clients[0].produce.until=20100ms' |
+        jq -e '.metrics | .["request.failed.no_leader"] == 5 and .["client.failed_share"] == 0.5'
+}
+holds "records fail at a partition that never had a leader, while another works" counts_all_failures

@@ -144,7 +144,8 @@ def unusual_client(chance: random.Random, scenario: Json, client: Json) -> Json:
     if chance.random() < 0.4:
         load["from"] = ms(chance.choice([0, fault * chance.uniform(0.8, 1.2)]))
     if chance.random() < 0.3:
-        load["until"] = ms(max(fault, parse_ms(load.get("from", "0ms")) + 8 * pace_ms(scenario)) + chance.uniform(1, 5000))
+        earliest = fault * (1.2 if kind == "consume" else 1)  # A consumer must not stop before its producer starts.
+        load["until"] = ms(max(earliest, parse_ms(load.get("from", "0ms")) + 8 * pace_ms(scenario)) + chance.uniform(1, 5000))
     if kind == "produce":
         load |= chance.choice([{"acks": "0"}, {"acks": "0"}, {"acks": "1", "retries": 0}, {"retries": 2}, {"buffer": "16KiB"},
                                {"timeout": "1000ms", "give_up": "3000ms"}, {}])

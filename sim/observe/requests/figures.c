@@ -35,10 +35,6 @@ static inline void add_to_period(struct period_figures *period,
                                  const struct client_request *request, bool counted)
 {
     uint64_t took_ns = request_latency_ns(request);
-    if (request->is_cold) {
-        period->cold_failures += counted && request_failed(request);
-        return;
-    }
     if (request->outcome == REQUEST_OK && took_ns > request_latency_ns(&period->slowest))
         period->slowest = *request;
     /* A request that is under way at the end counts only if it is slow already. */
@@ -52,20 +48,14 @@ static inline void add_to_period(struct period_figures *period,
 void figures_add_request(struct figures *figures, const struct client_request *request,
                          bool counted)
 {
-    (request->is_cold ? figures->cold_counts : figures->counts)[request->outcome] += counted;
+    if (request->is_cold)
+        return;
+    figures->counts[request->outcome] += counted;
     for (uint32_t i = 0; i < figures->period_count; i++) {
         struct period_figures *period = &figures->periods[i];
         if (request->sent_ns >= period->bounds.from_ns && request->sent_ns < period->bounds.to_ns)
             add_to_period(period, request, counted);
     }
-}
-
-void figures_count_cold_start(struct figures *figures)
-{
-    for (enum request_result result = 0; result < REQUEST_RESULT_COUNT; result++)
-        figures->counts[result] += figures->cold_counts[result];
-    for (uint32_t i = 0; i < figures->period_count; i++)
-        time_counts_add(&figures->periods[i].latencies, NS_MAX, figures->periods[i].cold_failures);
 }
 
 void figures_add_wait(struct figures *figures, unsigned column, struct wait wait,

@@ -42,14 +42,12 @@ struct period_figures {
     struct time_counts latencies;  /* a failed request is slower than every limit */
     struct time_counts of_records; /* a failed record has the time until it was given up */
     struct client_request slowest; /* of those that succeeded */
-    uint64_t cold_failures;
 };
 
 struct figures {
     struct period_figures *periods; /* [0]: the whole run; [1 + i]: window i */
     uint32_t period_count;
-    /* Both by enum request_result. */
-    uint64_t counts[REQUEST_RESULT_COUNT], cold_counts[REQUEST_RESULT_COUNT];
+    uint64_t counts[REQUEST_RESULT_COUNT]; /* by enum request_result */
 };
 
 /* `figures` is {0} or has been used for an earlier run. The caller sets the windows' bounds. */
@@ -58,8 +56,6 @@ void figures_close(struct figures *figures);
 /* A request that was sent in the extra time is not `counted`, but may be the slowest. */
 void figures_add_request(struct figures *figures, const struct client_request *request,
                          bool counted);
-/* For a run that never had a leader: counts its cold start, which then meets no limit. */
-void figures_count_cold_start(struct figures *figures);
 /* Offers a wait to one column of each period. `who` has no time yet. */
 void figures_add_wait(struct figures *figures, unsigned column, struct wait wait,
                       struct longest_wait who);
