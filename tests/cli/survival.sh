@@ -60,7 +60,7 @@ expect "data that is found lost in the extra time breaks safety" 3 "$program" ru
 
 hung=(--set "timeline=[$(fault_entry disk-stall leader 4s)]")
 expect "a leader's disk hangs briefly" 0 "$program" run "$folder/consul.json" "${hung[@]}" -v
-tells "  and the verdict says what the rerun showed" "would not have recovered by itself"
+tells "  and the verdict says what the rerun showed" "was still down after 60 s without the repair"
 tells "  with the command that repeats it" "--set without_repair.from=34s"
 "$program" run "$folder/consul.json" "${hung[@]}" --set without_repair.from=34s --format json >"$folder/out"
 holds "  in which the outage never ends" jq -e 'any(.outages[]; .subject == "leader" and .ended == "never")' "$folder/out"
@@ -70,7 +70,7 @@ expect "a node stops while another is still starting" 0 "$program" run "$folder/
 tells "  and the verdict does not deny that the cluster recovers by itself" "s, while n1 was still starting"
 expect "two nodes stop together, and start slowly" 0 "$program" run "$folder/consul.json" "${hasty[@]}" --format json \
     --set "timeline=[$(fault_entry crash n1 5s 10s), $(fault_entry crash n2 5s 10s)]"
-tells "  which does need an operator" "would not have recovered by itself"
+tells "  which does need an operator" "was still down after"
 expect "live refuses a rerun" 2 "$program" live "$folder/consul.json" --set without_repair.from=34s
 holds "  and says why" grep -q "only a simulated run" "$folder/err"
 

@@ -141,7 +141,7 @@ def harm_texts(program: str) -> dict[str, list[list[str]]]:
     texts = {harm["name"]: [[harm["title"]], [harm["predicate"]]]
              for harm in json.loads(call(program, "list harms --format json", Path()).stdout)}
     texts["no-leader"].append(["no working leader for the last"])  # A single run gives the time.
-    texts["not-survived"] += [["did not survive the "], ["was stalled", "would not have recovered by itself"],
+    texts["not-survived"] += [["did not survive the "], ["was stalled", "without the repair"],
                               ["was stalled", "was still starting"]]  # These name the fault.
     texts["data-lost"] += [["only on", "never return"], ["only on", "stay down"]]  # The data may still exist.
     return texts

@@ -719,13 +719,14 @@ def had_backlog(ctx, name, total, slowest):
     return any(slowest.has(until - since) for since, until in late) and total.low <= late[-1][1] - late[0][0]
 
 
-NO_RECOVERY = ", and would not have recovered by itself"
+NO_RECOVERY = r", and was still down after [\d.]+ (?:s|min) without the repair"
+STILL_DOWN = ", and was still down after 60 s without the repair"  # One clause that matches it.
 
 
 @checks("<w>, while <n> was still starting(?:: .*)?")
 def waited_for_start(ctx: Context, outage: str, node: str) -> Any:
     restarts = ctx.trace.find("started", node=node, how="again")
-    return bool(restarts) and judge_part(ctx, outage + NO_RECOVERY)
+    return bool(restarts) and judge_part(ctx, outage + STILL_DOWN)
 
 
 @checks("the cluster did not survive the <w> at <t>: <w>")
@@ -744,9 +745,9 @@ def group_stalled_by_fault(ctx: Context, group: str, wait: Range, fault: str, at
                                               for name, since, until in ctx.trace.outages("client"))
 
 
-@checks("<w>" + NO_RECOVERY + " from the <w>")
+@checks("<w>" + NO_RECOVERY + " of the <w>")
 def stall_ended_with_other_repair(ctx: Context, stall: str, fault: str) -> Any:
-    return began_then(ctx, fault, Range(0, ctx.trace.end)) and judge_part(ctx, stall + NO_RECOVERY)
+    return began_then(ctx, fault, Range(0, ctx.trace.end)) and judge_part(ctx, stall + STILL_DOWN)
 
 
 @checks("the cluster was stalled for <d> by the <w> at <t>" + NO_RECOVERY,

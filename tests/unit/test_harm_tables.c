@@ -92,7 +92,7 @@ DECISIONS(a_missing_leader_is_a_harm_beyond_an_ordinary_failover_or_the_budget, 
 
 #define NO_QUORUM \
     "not-survived: the cluster did not survive the *: it had no working quorum for "
-#define NO_RECOVERY ", and would not have recovered by itself"
+#define NO_RECOVERY ", and was still down after * without the repair"
 #define STALLED(who, length) "not-survived: " who " was stalled for " length " by the *" NO_RECOVERY
 #define FOLLOWERS "'node': ['n2', 'n3']"
 #define HOLD_APPENDS(length) \
