@@ -38,7 +38,7 @@ same "other systems get the generic client" dqlite "{$plain}" \
     "{$leader, \"timeout\": \"5s\", \"reconnect\": \"0s\", \"retry_after\": \"25ms\"}"
 same "the paper's preset has no usual client" paper "{$plain}" "{$leader}"
 "$program" run "$folder/brief.json" --format json --set "clients=[{$leader}]" >"$folder/out"
-holds "a client that says whom to ask needs no replies" json_has '.metrics."client.failed_share" == null'
+holds "a client that says whom to ask needs no replies" json_has '.metrics | ."command.acked" == null and ."request.count" > 0'
 
 "$program" run "$folder/brief.json" -v --set "clients=[{$plain}]" >"$folder/out"
 tells "run -v names the usual client" "1 client based on etcd's clientv3"

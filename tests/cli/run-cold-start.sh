@@ -13,11 +13,9 @@ kafka=$folder/kafka.json nomad=$folder/nomad.json
 limits=(--runs 20 --objective 'client.wait_ms<=100ms' --objective 'request.latency_ms<=100ms')
 
 expect "a new partition's first acknowledgement belongs to the cold start" 0 "$program" sweep "$kafka" "${limits[@]}"
-expect "not if a fault came before it" 1 "$program" sweep "$kafka" "${limits[@]}" \
+expect "also if a fault came before it" 0 "$program" sweep "$kafka" "${limits[@]}" \
     --set 'timeline=[{"at": "1ms", "do": "pause", "node": "c3", "for": "10ms"}]'
-expect "a slowdown that held nothing up is no such fault" 0 "$program" sweep "$kafka" "${limits[@]}" \
-    --set 'timeline=[{"at": "1ms", "do": "disk-slow", "node": "c3", "fsync": "3ms"}]'
-expect "but no fault makes the first election part of a request's latency" 0 "$program" sweep "$kafka" --runs 5 \
+expect "no fault makes the first election part of a request's latency" 0 "$program" sweep "$kafka" --runs 5 \
     --objective 'request.latency_ms<=2s' --set 'timeline=[{"at": "0s", "do": "delay", "add": "1ms"}]'
 
 expect "refusals before the first leader do not join those of a failover" 0 "$program" sweep "$nomad" --strict --runs 40
@@ -43,9 +41,9 @@ holds "  and so does the time without a controller" says_like '^WARN there was n
     jq -s '[.[] | select(.record == "answered" and .at_ns > 14e9).outcome] | unique' >"$folder/out"
 holds "late timeouts do not turn the client away from the leader" jq -e '. == ["ok", "unknown"]' "$folder/out"
 
-plan isolated '{"duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
+plan isolated '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
   "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "100ms", "ask": "any"}, "at": "n1", "timeout": "5s"}],
-  "timeline": [{"at": "5s", "do": "isolate", "node": "n1", "for": "6500ms"}]}'
+  "timeline": [{"at": "5s", "do": "isolate", "node": "n1", "for": "12s"}]}'
 for at in 5s 15s; do
     "$program" run "$folder/isolated.json" --set "timeline[0].at=$at" --format json >"$folder/out"
     holds "the first election excuses no wait at $at" jq -e '[.harms[].name] == ["client-outage", "not-survived"]' "$folder/out"

@@ -41,7 +41,7 @@ check_harms "nor one lost request of a client that sends seldom" "" seldom
 write_etcd_scenario late 40s '{"propose": {"every": "250ms", "from": "25s"}, "timeout": "1s"}'
 late='cluster.overrides={"n1": {"start": "15s"}, "n2": {"start": "20s"}}'
 check_harms "nor a cluster whose nodes are started one by one" "" late --set "$late"
-check_harms "  unless a client sends meanwhile" client-outage late --set "$late" --set 'clients[0].propose.from=0s'
+check_harms "  even if a client sends meanwhile, which is its cold start" "" late --set "$late" --set 'clients[0].propose.from=0s'
 
 # ---- an outage that has healed ----
 
@@ -55,17 +55,17 @@ check_strict_run "  a bound on the leader's outages does not" 1 cut --set 'expec
 check_strict_run "  nor one of a window without it" 1 cut --set 'windows={"end": ["80s", "100s"]}' \
     --set 'expect={"client.wait_ms@end": "<= 70s"}'
 check_harms "  a long timeout of the client does not hide it" "client-outage not-survived" cut --set 'clients[0].timeout=90s'
-check_harms "  nor does it excuse a shorter outage without a failover" "client-outage not-survived" cut --set 'clients[0].timeout=10s' \
+check_harms "  but it adds up to 10 s to the limit" "" cut --set 'clients[0].timeout=10s' \
     --set 'timeline=[{"at": "10s", "do": "drop", "kinds": ["call"], "for": "12s"}]'
 check_strict_run "  a check that nothing is read does not expect it" 1 cut --set 'expect={"read.count": "== 0"}'
-check_harms "  nor a client that gives up before it heals" client-outage cut --set 'clients[0].propose.until=50s'
-check_harms "  nor a much longer run" "client-outage not-survived" cut --set duration=20min
+check_harms "  a client that gives up before it heals was never served again" clients-unserved cut --set 'clients[0].propose.until=50s'
+check_harms "  a much longer run does not hide it" "client-outage not-survived" cut --set duration=20min
 check_harms "reads count like commands" "client-outage not-survived" cut --set cluster.raft.read=index \
     --set 'clients=[{"read": {"every": "250ms", "ask": "leader"}, "timeout": "1s", "at": "zone:b"}]'
 tells "  in their own words" "the client could not read for"
-check_harms "an outage of the leader is not also one of its clients" "long-outage not-survived" cut \
+check_harms "a long outage of the leader is also one of its clients" "long-outage client-outage not-survived" cut \
     --set 'timeline=[{"at": "10s", "do": "crash", "node": ["n1", "n3"], "for": "40s"}]'
-check_harms "  also if one node has a long timeout" "long-outage not-survived" cut --set 'cluster.overrides={"n2": {"election_ticks": 200}}' \
+check_harms "  also if one node has a long timeout" "long-outage client-outage not-survived" cut --set 'cluster.overrides={"n2": {"election_ticks": 200}}' \
     --set 'timeline=[{"at": "10s", "do": "crash", "node": ["n1", "n3"], "for": "40s"}]'
 
 write_kafka_scenario below 150s "$producer" '"timeline": [{"at": "10s", "do": "stop", "node": ["b1", "b2"], "for": "100s"}]'
@@ -132,7 +132,7 @@ holds "  from its later waits" metric_satisfies client.wait_ms '. < 50'
 
 write_etcd_scenario syncs 600s '{"propose": {"every": "250ms", "ask": "leader"}, "timeout": "1s"}' \
     '"disk": {"fsync": {"mixture": [[0.99, "3ms"], [0.01, "2500ms"]]}}'
-check_harms "elections that the cluster's own disks cause are term churn" "long-outage client-outage requests-failed term-churn" syncs
+check_harms "elections that the cluster's own disks cause are term churn" "long-outage requests-failed term-churn" syncs
 tells "  and are called unplanned" "unplanned elections in 600 s"
 unplanned=$(jq '.metrics["elections.unplanned"]' "$folder/json")
 expect "sweep counts them" 0 "$program" sweep "$folder/syncs.json" --seeds 1..1

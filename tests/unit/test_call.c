@@ -87,7 +87,7 @@ TEST(whoever_reads_adds_no_draw_to_the_others)
 TEST(a_client_beside_a_follower_is_answered_when_that_has_applied_its_command)
 {
     static const char *const known[] = {
-        "command.acked", "4", "command.latency_ms", "29", "client.outage_ms", "104", NULL};
+        "command.acked", "4", "command.latency_ms", "29", "client.outage_ms", "4", NULL};
     expect_values(BESIDE_N2, "", known);
 }
 

@@ -183,22 +183,19 @@ DECISIONS(a_cluster_that_waits_for_its_fault_to_end_has_not_survived_it, surviva
 #define STALL(at, length) THEN(at, "apply-stall", ON("n1") FOR(length))
 
 static const struct decision clients[] = {
-    {"a failed node adds the client's timeout to the limit",
+    {"the limit includes the client's timeout",
      RAFT("30s") AT_N3 LED(N3_DOWN("5s", "6.7s")),
      "client-outage: none | client-outage/size: 6.6..7"},
     {"a wait just beyond that",
      RAFT("30s") AT_N3 LED(N3_DOWN("5s", "7.4s")),
      "text: the client was not served for 7.* s | client-outage/limit: 7.1 | "
      "client-outage/began: 4.9..5.1 | client-outage/ended: 12.4..12.7 | client-outage/count: 1"},
-    {"a fault of the network does not add it",
-     RAFT("30s") AT_N3 LED(N3_CUT_OFF("10s", "6.5s")),
-     "client-outage: the client was not served for 6.* s | client-outage/limit: 6.1"},
+    {"a fault of the network has the same limit",
+     RAFT("30s") AT_N3 LED(N3_CUT_OFF("10s", "7.5s")),
+     "client-outage: the client was not served for 7.* s | client-outage/limit: 7.1"},
     {"a wait just within that",
-     RAFT("30s") AT_N3 LED(N3_CUT_OFF("10s", "5.7s")),
+     RAFT("30s") AT_N3 LED(N3_CUT_OFF("10s", "6.7s")),
      "client-outage: none"},
-    {"nor does a crash long before",
-     RAFT("30s") AT_N3 LED(THEN("2s", "crash", ON("n2")  FOR("10s")) N3_CUT_OFF("15s", "6.5s")),
-     "client-outage/limit: 6.1"},
     {"the timeout adds at most 10 s",
      RAFT("40s")
      CLIENTS("{'propose': {'every': '100ms'}, 'at': 'n3', 'endpoints': ['n3'], 'timeout': '15s'}")
@@ -210,16 +207,23 @@ static const struct decision clients[] = {
     {"a reader among two clients",
      RAFT("30s") CLIENTS(WRITER ", " BESIDE("n3", "read", "")) LED(N3_DOWN("5s", "9s")),
      "client-outage: client 2 could not read for 9* s"},
-    {"time reported as long-outage counts towards no wait",
+    {"a long outage of the leader is one of its clients too",
      RAFT("30s") AT_N3 LED(OUTAGE("5s", "15s")),
-     "harms: long-outage not-survived"},
-    {"the rest of the wait does",
+     "harms: long-outage client-outage not-survived"},
+    {"an objective that allows the first allows the second",
+     RAFT("30s") AT_N3 LED(OUTAGE("5s", "15s")) OBJECTIVES("'failover_ms': '<= 20s'"),
+     "harms: not-survived"},
+    {"but not a wait that goes on for much longer",
+     RAFT("50s") AT_N3 LED(N3_DOWN("5s", "25s") THEN("6s", "crash", ON("n2") FOR("8s")))
+     OBJECTIVES("'failover_ms': '<= 20s'"),
+     "harms: client-outage not-survived"},
+    {"the whole wait is reported",
      RAFT("40s") AT_N3 LED(N3_DOWN("5s", "18s") THEN("6s", "crash", ON("n2") FOR("8s"))),
      "harms: long-outage client-outage not-survived | client-outage/length: 18..18.3"},
     {"four short waits exceed the budget",
      RAFT("30s") AT_N3
      LED(N3_DOWN("5s", "3s") N3_DOWN("9s", "3s") N3_DOWN("13s", "3s") N3_DOWN("17s", "3s")),
-     "client-outage: the client was not served for 12* s across 4 outages between * | "
+     "client-outage: the client was not served for 11.* s across 4 outages between * | "
      "client-outage/began: 4.9..5.1"},
     {"four shorter ones do not",
      RAFT("30s") AT_N3
@@ -243,14 +247,14 @@ static const struct decision clients[] = {
      RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'from': '8s', 'until': '9s'"))
      LED(THEN("5s", "crash", ON("n3"))),
      "text: the client was never served, and stopped sending at 9*s"},
-    {"a client stops within an ordinary failover of the fault",
+    {"a client stops within the limit of a wait",
      RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'until': '10.7s'"))
      LED(THEN("5s", "crash", ON("n3"))),
      "clients-unserved: none"},
     {"or after it",
-     RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'until': '11.5s'"))
+     RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'until': '12.5s'"))
      LED(THEN("5s", "crash", ON("n3"))),
-     "clients-unserved: the client was not served from 5*s until it stopped sending at 11.5*s"},
+     "clients-unserved: the client was not served from 5*s until it stopped sending at 12.5*s"},
     {"requests may fail at one faulty node of three",
      RAFT("30s") STRICT ANY_NODE("propose") LED(THEN("5s", "isolate", ON("n3"))),
      "harms: none | status: 0 | verdict: *PASS*"},
@@ -301,7 +305,7 @@ static const struct decision clients[] = {
      "apply-stalled: * (the longest of 2 stalls) | apply-stalled/length: 1.6..1.7"},
     {"a longer outage is more serious than a stall",
      RAFT("30s") CLIENTS(WRITER) LED(STALL("2s", "1.5s") OUTAGE("12s", "19s")),
-     "harms: long-outage apply-stalled not-survived | "
+     "harms: long-outage apply-stalled client-outage not-survived | "
      "text: there was no working leader *; the state machine *"},
     {"a shorter one is not",
      RAFT("30s") CLIENTS(WRITER) LED(STALL("2s", "8s") OUTAGE("12s", "19s")),
@@ -578,8 +582,11 @@ static const struct decision thresholds_of_partitions[] = {
     {"with a producer",
      PAIRS("40s") CLIENTS(PRODUCER("")) N3_CRASHES(""),
      "clients-unserved: t/1 acknowledged no writes for the last *"},
-    {"time reported as long-outage counts towards no wait",
+    {"a producer's wait is judged beside the long outage",
      UNREPLICATED("70s") CLIENTS(PRODUCER("")) N2_CRASHES(FOR("50s")),
+     "harms: long-outage client-outage not-survived"},
+    {"without a producer, time reported as long-outage is not reported again",
+     UNREPLICATED("70s") N2_CRASHES(FOR("50s")),
      "harms: long-outage not-survived"},
     {"unless it is another topic's",
      KAFKA_WITH("40s", "'partitions': 1, 'replication_factor': 1}, "

@@ -405,7 +405,7 @@ TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
         "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'vault'}}, " WRITER(
             "0s") "'timeline': [{'at': '20s', 'do': 'pause', 'node': 'leader', 'for': '700ms'}]");
     add_samples_from_runs(&stage, 1, 1, study.real);
-    ck_assert_double_gt(run_metric(stage.run, "client.outage_ms"), 4000);
+    ck_assert_double_gt(run_metric(stage.run, "client.cold_start_wait_ms"), 4000);
     ck_assert_double_eq_tol(study.real[live_metric_index_by_name("client.outage_ms")].items[0], 700,
                             250);
     live_study_close(&study);

@@ -93,7 +93,7 @@ static const struct decision allowed[] = {
      NONE_OF_IT},
     {"a limit on waits allows the leader's outage",
      DOWN_10S CLIENTS(WRITER) STRICT EXPECT("'client.wait_ms': '<= 11s'"),
-     ALL_OF_IT},
+     "status: 0 | expected: long-outage client-outage not-survived"},
     {"a limit on the number of failovers allows no long outage",
      DOWN_10S STRICT EXPECT("'failover.total_ms.count': '<= 1'"),
      "status: 1 | failure: long-outage"},
@@ -239,8 +239,8 @@ static const struct decision allowed_of_partitions[] = {
      "failure: requests-failed | requests-failed: * of * records from the client failed | "
      "requests-failed/count: 30..60 | requests-failed/began: 10..12 | "
      "requests-failed/ended: 35..40"},
-    {"but not for longer than a wait's limit",
-     IMPATIENT("50s") TIMELINE(SOME_SLOW_FLUSHES("10s", "14s", 0.5, 0.5)),
+    {"but not in three rounds",
+     IMPATIENT("50s") TIMELINE(SOME_SLOW_FLUSHES("10s", "7s", 0.5, 0.5)),
      "harms: records-dropped"},
     {"or under 5 % of them",
      IMPATIENT("220s") TIMELINE(SOME_SLOW_FLUSHES("10s", "200s", 0.02, 0.98)),
@@ -452,9 +452,9 @@ static const struct decision objectives[] = {
      KAFKA("10s") CLIENTS(PRODUCER(""))
      OBJECTIVES("'consume.stall_ms': '<= 5s', 'produce.stall_ms': '<= 5s'"),
      UNMEASURED("the scenario has no consumer") "; met *"},
-    {"no replies",
+    {"a record without an acknowledgement is timed until it is stored",
      KAFKA("10s") CLIENTS(PRODUCER(", 'acks': '0'")) OBJECTIVES("'request.latency_ms': '<= 5s'"),
-     UNMEASURED("producers with acks=0 get no replies")},
+     "objectives: met 3 ms"},
     {"no whole run",
      FAILOVER ", 'until': {'recovered': '1s'}" OBJECTIVES("'availability': '>= 1%'"),
      UNMEASURED("a rate needs whole runs*")},
@@ -752,8 +752,8 @@ static const struct decision verdicts_of_partitions[] = {
     {"the limit of events leaves open what could still pass",
      BROKER_CUT_OFF EXPECT("'partition.leader_changes': '>= 1'"),
      "status: 6 | got: undecided the run was cut off | harms: none"},
-    {"a check on requests needs acknowledgements",
-     KAFKA("10s") CLIENTS(PRODUCER(", 'acks': '0'")) EXPECT("'request.latency_ms.max': '<= 1s'"),
+    {"a check on requests needs a client",
+     KAFKA("10s") EXPECT("'request.latency_ms.max': '<= 1s'"),
      "status: 1"},
 };
 
