@@ -57,7 +57,7 @@ cp other waits.baseline
 expect "an upgrade that changes a wait passes" 0 check waits.json
 tells "  and names the change" "client wait"
 jq '.format = "raftsim-baseline/4" | .results |= with_entries(
-    select(.key | test("^startup.") and . != "startup.convergence_ms") | .value |= {p50, p99})' other >waits.baseline
+    select(.key | test("^startup.*_ms") and . != "startup.convergence_ms") | .value |= {p50, p99})' other >waits.baseline
 expect "so does a baseline with an earlier definition of the wait" 0 check waits.json
 holds "  which is not compared with today's" lacks "client wait"
 expect "  but a rerun of its scenario is" 1 check waits.json --set network.latency=120ms

@@ -13,7 +13,7 @@ plan stall "{$cluster, \"clients\": [{\"propose\": {\"every\": \"100ms\"}}],
 stall=$folder/stall.json
 expect "a stall within the timeout is no outage" 0 "$program" sweep "$stall" "${longer[@]}" --set 'expect={"outage.count": "== 0"}'
 for metric in availability leaderless_share leaderless_ms outage.longest_ms outage.total_ms; do
-    expect "  but fails a gate on $metric" 1 "$program" compare "$stall" "${longer[@]}" --strict --metric $metric --format json
+    expect "  but fails a gate on $metric" 1 "$program" compare "$stall" "${longer[@]}" --strict --metric $metric --tolerance 2% --format json
 done
 holds "  with its whole length" assert_json "690 < page['comparisons'][0]['changes']['mean']['b'] < 710"
 "$program" compare "$stall" "${longer[@]}" --set 'timeline[0].for=1100ms' --runs 30 --metric outage.total_ms --format json >"$folder/out"
