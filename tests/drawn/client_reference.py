@@ -125,10 +125,11 @@ class Run:
             self.receive(record["client"], record["produced"])
 
     def receive(self, client: int, last: int) -> None:
-        """A consumer has now received the log up to this record."""
+        """A consumer has now received the log up to this record. One that a later record overtook is only its producer's wait."""
         partition = self.sent[True, last][0].partition
         log, received = list(self.logs[partition or ""].values()), self.received[client, partition]
-        for number in sorted({last, *log[:log.index(last) if last in log else 0]}.difference(received)):
+        newest = max(received, default=0)
+        for number in sorted(number for number in {last, *log[:log.index(last) if last in log else 0]} if number > newest):
             received[number] = Request(self.sent[True, number][1].sent, None, self.now, OK, next(self.ranks))
 
     def add_consumers(self) -> None:
@@ -137,9 +138,10 @@ class Run:
         for client, plan in self.clients.items():
             for (_, number), (source, record) in self.sent.items():
                 if plan["kind"] == "consume" and plan["topic"] == self.clients[source.client].get("topic"):
-                    request = self.received[client, source.partition].get(number)
-                    if request or number in stored or source.has_replies and record.outcome == UNDER_WAY:
-                        self.flow(client, "consume", source.partition).requests.append(request or Request(record.sent))
+                    received = self.received[client, source.partition]
+                    is_due = number in stored or source.has_replies and record.outcome == UNDER_WAY
+                    if number in received or is_due and number > next(reversed(received), 0):
+                        self.flow(client, "consume", source.partition).requests.append(received.get(number) or Request(record.sent))
 
     def finish(self, flow: Flow) -> None:
         """Finds the ends of the flow and of its cold start, and its lost requests."""
