@@ -48,7 +48,8 @@ class Flow:
 
     def waits(self) -> Iterator[tuple[Span, Span]]:
         """Yields each request's wait, until it or a later one succeeds, and the pause before that one."""
-        success, pause = None, (0.0, 0.0)
+        success: Request | None = None
+        pause: Span = (0, 0)
         last_end = min(self.end, self.busy_until(self.requests, inf))
         for i, request in reversed(list(enumerate(self.requests))):
             if request.rank < (success.rank if success else inf):
