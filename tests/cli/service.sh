@@ -38,6 +38,9 @@ write_kafka_scenario broker 90s "$producer" '"timeline": [{"at": "10s", "do": "c
 check_harms "nor is that of a silent broker, for which the producer waits its timeout" "" broker
 write_etcd_scenario seldom 200s '{"propose": {"every": "40s"}, "timeout": "1s"}' '"timeline": [{"at": "79.5s", "do": "crash", "node": "leader"}]'
 check_harms "nor one lost request of a client that sends seldom" "" seldom
+plan mute '{"duration": "12s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "4s", "ask": "leader"}}],
+    "timeline": [{"at": "5s", "do": "crash", "node": "leader"}]}'
+expect "  even without replies, when it needs several requests to find the leader" 0 "$program" sweep "$folder/mute.json" --runs 40 --strict
 write_etcd_scenario late 40s '{"propose": {"every": "250ms", "from": "25s"}, "timeout": "1s"}'
 late='cluster.overrides={"n1": {"start": "15s"}, "n2": {"start": "20s"}}'
 check_harms "nor a cluster whose nodes are started one by one" "" late --set "$late"

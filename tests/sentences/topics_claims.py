@@ -710,7 +710,7 @@ def group_lagged(ctx, name, total, delay):
     return late and delay.low <= max(until - since for since, until in late) and total.low <= late[-1][1] - late[0][0]
 
 
-@checks(r"(?:Also, )?there was a backlog of requests (?:to <p>|from client 1|from the client) for <d> \(the slowest request took <d>\)")
+@checks(r"(?:Also, )?there was a backlog of requests (?:to <p>|from client 1|from the client) for <d> \(they took up to <d>\)")
 def had_backlog(ctx, name, total, slowest):
     partition = {"partition": ctx.trace.number(name)} if name else {}
     produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", **partition)}

@@ -272,7 +272,7 @@ static const struct decision clients[] = {
      "harms: none"},
     {"requests take over 1 s for longer than an ordinary failover",
      ETCD("30s") CLIENTS(LEADER_WRITER) LED(SLOW_DISKS("450ms", "12s")),
-     "backlog: there was a backlog of requests from the client for * (the slowest request took "
+     "backlog: there was a backlog of requests from the client for * (they took up to "
      "1.* s) | backlog/limit: 1 | backlog/began: 5..7 | backlog/ended: 16..19"},
     {"for less",
      ETCD("30s") CLIENTS(LEADER_WRITER) LED(SLOW_DISKS("450ms", "5s")),

@@ -117,7 +117,7 @@ static bool leaves_out_cold_start(const struct run *run, const struct expectatio
 #define COUNTS_OF_TERMS "term.last terms.begun terms.failed* split_votes fault.new_terms"
 #define COUNTS_OF_FAILED_REQUESTS                                                                  \
     "client.failed_share produce.unknown command.refused command.unknown read.refused "            \
-    "read.unknown"
+    "read.unknown request.failed*"
 
 bool count_may_keep_growing(const struct scenario *scenario, const struct metric *metric,
                             uint32_t open, uint32_t harms)

@@ -37,7 +37,7 @@ static const char *describe_failed_requests(const struct harm_view *view,
 
 #define FAILURES_COUNTED                                                                           \
     "client.failed_share command.refused command.unknown read.refused read.unknown "               \
-    "produce.unknown"
+    "produce.unknown request.failed*"
 
 static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
 {
