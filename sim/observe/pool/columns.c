@@ -25,20 +25,26 @@ static bool is_kept(const struct metric *metric, const struct family *family,
            metric_is_measured(metric, scenario);
 }
 
-static uint32_t find_columns(struct column *columns, enum metric_kind kind,
-                             const struct columns *all)
+/* Gives each metric that is kept a column, among those of its kind. */
+static void find_columns(struct columns *all)
 {
-    uint32_t count = 0;
-    for (size_t i = 0; i < metric_count(); i++) {
-        struct metric_ref ref = metric_ref_at(i);
-        if (ref.metric->kind != kind || !is_kept(ref.metric, family_at(ref.family), all->scenario))
+    struct column *const columns[] = {[METRIC_RUN] = all->run,
+                                      [METRIC_EPISODE] = all->episode,
+                                      [METRIC_PARTITION] = all->partition};
+    uint32_t *const counts[] = {[METRIC_RUN] = &all->run_count,
+                                [METRIC_EPISODE] = &all->episode_count,
+                                [METRIC_PARTITION] = &all->partition_count};
+    for (size_t i = 0, count = metric_count(); i < count; i++) {
+        const struct metric_ref ref = metric_ref_at(i);
+        enum metric_kind kind = ref.metric->kind;
+        all->positions[i] = NO_COLUMN;
+        if (kind == METRIC_REQUEST || !is_kept(ref.metric, family_at(ref.family), all->scenario))
             continue;
-        all->positions[i] = count;
-        columns[count++] =
+        all->positions[i] = (*counts[kind])++;
+        columns[kind][all->positions[i]] =
             (struct column){ref.metric->name, ref,
                             metric_is_of_failovers(&ref) ? 0 : harms_that_lengthen(ref.metric)};
     }
-    return count;
 }
 
 uint32_t column_named(const struct columns *columns, const char *name)
@@ -56,13 +62,9 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->partition = allocate(metric_count(), sizeof *columns->partition);
     columns->values = allocate(metric_count(), sizeof *columns->values);
     columns->positions = allocate(metric_count(), sizeof *columns->positions);
-    for (size_t i = 0; i < metric_count(); i++)
-        columns->positions[i] = NO_COLUMN;
-    columns->run_count = find_columns(columns->run, METRIC_RUN, columns);
+    find_columns(columns);
     while (family_at(columns->run[columns->extra_time].ref.family) != &family_extra_time)
         columns->extra_time++;
-    columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, columns);
-    columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, columns);
     columns->lost = column_named(columns, "data.lost");
     columns->offline = column_named(columns, "data.offline");
     columns->latency = metric_named("request.latency_ms");
