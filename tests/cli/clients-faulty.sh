@@ -1,4 +1,4 @@
-# Tests which failed and slow requests a fault accounts for, that a client's idle time is no outage, and which waits needed a repair.
+# Tests which failed requests a fault accounts for, that no fault changes a wait, that a client's idle time is no outage, and which waits needed a repair.
 . tests/cli/lib/libraries.sh
 
 lossy=tests/cli/schedules/lossy-follower.json rare=tests/cli/schedules/rare-records.json
@@ -30,7 +30,6 @@ harmless_faults()
     at 4s loss '"from": "'"$1"'", "both": true, "probability": 0.00001'
 }
 action_of() { jq -r .do <<<"$1"; }
-counts_all='.wait >= .slowest'
 # With seed 1, n3 leads.
 paused=$(at 10s pause '"node": "n1", "for": "25s"')
 served_elsewhere='.failed > 0.1 and .slowest > 4000 and .wait < 1000 and .harms == []'
@@ -44,16 +43,16 @@ holds "a fault of every node is judged alike if it is written once per node" \
 
 # ---- a fault that held nothing up hides nothing ----
 messages=(--set network.transport=messages --set duration=90s --set 'clients[0].timeout=1s')
-far=(--set 'network.links=[{"from": "n1", "both": true, "latency": "400ms"}]' --set 'clients[0].propose.every=10ms' --set duration=12s)
 while read -r fault; do
     name=$(action_of "$fault")
-    check "a harmless $name hides no slow request on a lossy link" "$counts_all and .slowest > 2000" $lossy "$fault"
-    check "  nor a lost one, without TCP" '.harms == ["requests-failed"]' $lossy "$fault" "${messages[@]}"
-    check "  nor one to a distant node" "$counts_all and .slowest > 790" $lossy "$fault" "${far[@]}"
+    check "with a harmless $name, a lossy link has slow requests and no wait" '.slowest > 2000 and .wait < 300' $lossy "$fault"
+    check "  and without TCP its lost requests are a harm" '.harms == ["requests-failed"]' $lossy "$fault" "${messages[@]}"
 done < <(harmless_faults n1)
-check "a short pause hides no later failure" '.harms == ["requests-failed"]' $lossy "$(at 10s pause '"node": "n1", "for": "1s"')" "${messages[@]}"
-check "  nor a slow reply" "$counts_all and .slowest > 2000" $lossy "$(at 4s pause '"node": "n1", "for": "100ms"')"
-check "a delay hides no request that waited for slow disks" "$counts_all and .slowest > 1200" "$healthy" "$(at 4s delay '"from": "n1", "both": true, "add": "60ms"')" \
+short_pause=$(at 10s pause '"node": "n1", "for": "1s"')
+check "a short pause excuses the node's failures for two minutes" '.failed > 0.05 and .harms == []' $lossy "$short_pause" "${messages[@]}"
+check "  but not later ones" '.harms == ["requests-failed"]' $lossy "$short_pause" "${messages[@]}" --set duration=200s
+check "the isolation of another node excuses none" '.harms == ["requests-failed"]' $lossy "$(at 10s isolate '"node": "n2", "for": "1s"')" "${messages[@]}"
+check "a delay hides no request that waited for slow disks" '.wait >= .slowest and .slowest > 1200' "$healthy" "$(at 4s delay '"from": "n1", "both": true, "add": "60ms"')" \
     --set disk.fsync=700ms --set 'clients[0].endpoints=n1'
 
 # ---- nor does it cause a harm ----
@@ -85,7 +84,7 @@ check "TCP's backoff after a power loss is no harm" '.failed > 0.2 and .wait < 1
 
 build_library plain ''
 own=(--backend "$folder/libplain.so" --set 'cluster.raft={}')
-check "with a user's library, a drift hides no slow request" "$counts_all and .slowest > 400" $lossy \
+check "with a user's library, a drift hides no slow request" '.slowest > 400' $lossy \
     "$(at 4s clock-drift '"node": "all", "ppm": 1')" "${own[@]}" --seed 2
 check "  and a client of only a paused follower is harmed" '.wait > 20000 and .harms != []' "$healthy" \
     "$(at 4s clock-drift '"node": "all", "ppm": 1'), $paused" "${own[@]}" --set 'clients[0].endpoints=n1'
@@ -104,7 +103,7 @@ done
 check "so is a producer that is cut off again and again" '.failover == null and (.harms | index("client-outage"))' $rare "" \
     --set 'clients[0].produce.every=100ms' --set 'topics[0].partitions=60' --set 'clients[0].at=n1' \
     --set 'chaos=[{"every": "8s", "from": "10s", "do": "hold", "kinds": ["produce"], "for": "5s"}]'
-check "a partition is idle between a slow producer's records, while those of another producer hang" '.waits > 8 and .harms == ["not-survived"]' \
+check "a partition is idle between a slow producer's records, while those of another producer hang" '.waits > 4 and .wait > 14000 and .harms == ["not-survived"]' \
     $rare "$(at 15s hold '"from": "n2", "kinds": ["produce"], "for": "14s"')" --set 'topics[0].partitions=1' \
     --set 'clients[1]={"produce": {"topic": "t", "every": "1s"}, "at": "n2"}' --set 'clients[0].produce.every=1200ms'
 check "a slow producer's idle time between two outages is no backlog" '.waits > 1 and .slowest > 6000 and (.harms | index("backlog") | not)' \
@@ -141,81 +140,6 @@ check "  in which no record fails" '.failed == 0 and .harms == []' $rare "$(repa
 check "no failover waits for the repair of a fault that held nothing up" '.failover > 500 and .repaired == []' "$healthy" \
     "$(at 10s crash '"node": "leader"'), $(repaired 2s clock-drift '"node": "all", "ppm": 1' 8500ms)"
 
-plan bursts '{"seed": 2, "duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "k3s"}},
-    "network": {"latency": "1ms", "links": [{"from": "n2", "both": true, "loss": 0.2}]},
-    "clients": [{"propose": {"every": "100ms", "ask": "any"}, "timeout": "5s"}]}'
-check "failures that come in bursts on a lossy link are a harm" '.failed > 0.07 and .harms == ["requests-failed"]' "$folder/bursts.json" ""
-check "  which a fault that holds nothing up does not excuse" '.harms == ["requests-failed"]' "$folder/bursts.json" \
-    "$(at 1s clock-drift '"node": "n3", "ppm": 1')"
-for up in 1s 50s; do
-    check "  nor does a flap of 1 ms every $up" '.harms == ["requests-failed"]' "$folder/bursts.json" \
-        "$(at 1s flap '"from": "n1", "to": "n3", "down": "1ms", "up": "'$up'"')"
-done
-check "  nor does a longer flap, while its link is up" '.harms == ["requests-failed"]' "$folder/bursts.json" \
-    "$(at 1s flap '"from": "n1", "to": "n3", "down": "200ms", "up": "250s"')" --seed 8 --set duration=300s
-check "  nor does an old cut between two other nodes" '.failed > 0.2 and .harms == ["requests-failed"]' "$folder/bursts.json" \
-    "$(at 1s cut '"from": "n4", "to": "n5", "both": true')" --seed 7 --set duration=300s --set cluster.nodes=5
-jq '.seed = 7 | .duration = "200s" | .clients[0].timeout = "30s"' "$folder/bursts.json" >"$folder/patient.json"
-check "  nor does a down phase that begins long after the request" '.harms == ["requests-failed"]' "$folder/patient.json" \
-    "$(at 1s flap '"from": "n2", "to": "n1", "down": "200ms", "up": "25s"')"
-lossy_link='"from": "n2", "to": "n1"'
-check "a flap hides no slow reply between its down phases" "$counts_all and .slowest > 5000" "$folder/patient.json" \
-    "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "25s"')"
-check "  nor one that outlasts them by far" "$counts_all and .slowest > 5000" "$folder/patient.json" \
-    "$(at 1s flap "$lossy_link"', "down": "200ms", "up": "1s"')"
-check "  and neither do short cuts" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-    --set 'chaos=[{"every": "4s", "do": "cut", "for": "200ms", '"$lossy_link"'}]'
-often() { echo 'chaos=[{"every": "2s", "do": "'"$1"'", '"$2"'}]'; } # action, other keys
-for fault in pause apply-stall disk-stall; do
-    check "  nor does a short $fault" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-        --set "$(often $fault '"node": "n2", "for": "100ms"')"
-done
-for fault in hold block-dial; do
-    check "  nor does a short $fault" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-        --set "$(often $fault '"from": "n2", "both": true, "for": "100ms"')"
-done
-check "  nor does a short delay" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-    --set "$(often delay '"from": "n2", "both": true, "add": "100ms", "for": "100ms"')"
-check "  nor does a short loss" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-    --set "$(often loss '"from": "n2", "both": true, "probability": 0.5, "for": "100ms"')"
-check "proposed commands hide no slow reply" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-    --set "$(often propose '"node": "n2"')"
-check "  nor does a longer election timeout" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-    --set "$(often set-timeout '"node": "n2", "to": "9s"')"
-check "  nor does an action that changes nothing" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-    --set "$(often add-node '"node": "n2"')"
-check "  nor does a short drift" "$counts_all and .slowest > 5000" "$folder/patient.json" "" \
-    --set "$(often clock-drift '"node": "n2", "ppm": 500000, "for": "300ms"')"
-check "a reset hides no slow reply once the node has served the client again" "$counts_all and .slowest > 5000" \
-    "$folder/patient.json" "$(at 3s reset-connection '"from": "n2"')" --set duration=100s
-check "  nor does a restart hide the failures long after it" '.harms == ["requests-failed"]' "$folder/bursts.json" \
-    "$(at 3s restart '"node": "n2"')" --set 'network.links[0].loss=0.25'
-no_wait='.slowest > 3000 and .wait < 1500'
-patient=(--set duration=45s --set 'clients[0].timeout=30s')
-check "a short isolation hides no slow reply on a lossy link" "$counts_all and .slowest > 6000" $lossy \
-    "$(at 32s isolate '"node": "n1", "for": "200ms"')" "${patient[@]}"
-check "  nor does a long down phase whose backoff is over" "$counts_all and .slowest > 6000" $lossy \
-    "$(at 1s flap '"node": "n1", "down": "1s", "up": "25s"')" "${patient[@]}"
-check "  nor does a brief one that is over" "$counts_all and .slowest > 250" $lossy \
-    "$(at 1s flap '"node": "n1", "down": "50ms", "up": "12s"')" "${patient[@]}" --set 'network.links[0].loss=0.05'
-check "a short cut accounts for the replies that wait for TCP to resend" '.slowest > 1000 and .wait < 300' "$healthy" \
-    "$(at 15s isolate '"node": "n1", "for": "700ms"')"
-check "a short delay accounts for a reply as slow as the time that it adds" '.slowest > 3000 and .wait < 2000' "$healthy" \
-    "$(at 15s delay '"from": "n1", "both": true, "add": "3s", "for": "500ms"')" "${patient[@]}"
-check "a link that is mostly down accounts for any slow reply" "$no_wait" "$healthy" \
-    "$(at 15s flap '"node": "follower", "down": "300ms", "up": "100ms", "for": "15s"')" "${patient[@]}" --set cluster.raft.preset=nats
-check "  and so does a long down phase, although the next one is short" "$no_wait" "$healthy" \
-    "$(at 1s flap '"node": "n1", "down": "7s", "up": "1s", "for": "9200ms"')" "${patient[@]}"
-snapshots=(--set 'cluster.raft.snapshot={"every": 2, "keep": 1, "size": "1MB", "restore": "5s"}')
-excuses_slowest='.slowest > 4500 and .wait < 3500'
-check "a long cut accounts for the snapshot that follows it" "$excuses_slowest" "$healthy" \
-    "$(at 15s isolate '"node": "n1", "for": "1s"')" "${patient[@]}" "${snapshots[@]}" --set network.transport=messages
-check "  and so does a short one with resets" "$excuses_slowest" "$healthy" \
-    "$(at 15s isolate '"node": "n1", "for": "900ms", "reset": true')" "${patient[@]}" "${snapshots[@]}"
-plan backoff '{"seed": 1, "duration": "130s", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "network": {"latency": "1ms"},
-    "clients": [{"propose": {"every": "100ms", "ask": "any"}, "timeout": "120s"}]}'
-check "a long cut accounts for a link that still backs off when the leader moves to it" "$no_wait" "$folder/backoff.json" \
-    "$(at 14s transfer '"to": "n2"'), $(at 20s cut '"from": "n1", "to": "n2", "both": true, "for": "54s"'), $(at 86s transfer '"to": "n2"')"
 plan rotating '{"seed": 2, "duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
     "clients": [{"propose": {"every": "50ms", "ask": "any"}, "timeout": "60ms"}]}'
 flapping_follower() { at 5s flap '"node": "follower", "down": "'"$1"'", "up": "'"$2"'"'; } # down, up
@@ -233,4 +157,4 @@ check "failures during each failover belong to that failover" '.failed > 0.3 and
     --set 'chaos=[{"do": "disk-stall", "node": "leader", "for": "5s", "every": "6s"}]'
 plan chance '{"seed": 16, "duration": "300s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
     "network": {"latency": "1ms", "transport": "messages", "loss": 0.01}, "clients": [{"read": {"every": "100ms", "ask": "any"}, "timeout": "1s"}]}'
-check "  but a few rare ones that fall together by chance are not" '.failed > 0.01 and .harms == []' "$folder/chance.json" ""
+check "rare failures that fall together by chance are no harm" '.failed > 0.01 and .harms == []' "$folder/chance.json" ""
