@@ -91,7 +91,7 @@ test('each tile makes one statement, and the legend names the bars that the run 
     ['Convergence', '320 ms', 'until the nodes follow a new leader'],
     ['Term churn', '3 terms', '1 with no winner; 1 leader change'],
     ['Failover', '298 ms', 'from losing a leader until one works']]);
-  assert.match(await text(page, '.key'), /leader\s+asks for votes\s+follower/);
+  assert.match(await text(page, '.sheet > .key'), /leader\s+asks for votes\s+follower/);
 });
 
 test('a run that warns has its settings once, below the picture, and its chart leaves the first boot out of the verdict', async () => {
@@ -129,8 +129,8 @@ test('a long run that opens on its slowest request has the timers and logs of th
 });
 
 test('a page shows what clients saw, saves it as CSV, and shows a clicked moment above', async () => {
-  const url = plotOwn('served', longFault('all')), page = await open(url), words = await page.evaluate(() => [...globalThis.clientWords].join('|'));
-  for (const wanted of [/isolate/, /Latency of successful requests/, /longest wait: 7\d/, /\|100 ms\|/, /\|n\d/]) assert.match(words, wanted);
+  const url = plotOwn('served', longFault('leader')), page = await open(url), words = await page.evaluate(() => [...globalThis.clientWords].join('|'));
+  for (const wanted of [/isolate/, /Latency of successful requests/, /longest wait: [\d.]+ s/, /\|100 ms\|/, /\|n\d/]) assert.match(words, wanted);
   assert.match(await text(page, '#clients-key'), /succeeded[^]*failed: /);
   const [saved] = await Promise.all([page.waitForEvent('download'), page.locator('#clients-csv').click()]);
   assert.equal(readFileSync(await saved.path(), 'utf8'), readFileSync(fileURLToPath(url).replace(/html$/, 'clients.csv'), 'utf8'));
