@@ -50,7 +50,7 @@ while read -r fault; do
 done < <(harmless_faults n1)
 short_pause=$(at 10s pause '"node": "n1", "for": "1s"')
 check "a short pause excuses the node's failures for two minutes" '.failed > 0.05 and .harms == []' $lossy "$short_pause" "${messages[@]}"
-check "  but not later ones" '.harms == ["requests-failed"]' $lossy "$short_pause" "${messages[@]}" --set duration=200s
+check "  but not later ones" '.harms == ["requests-failed"]' $lossy "$short_pause" "${messages[@]:0:2}" "${messages[@]:4}" --set duration=400s
 check "the isolation of another node excuses none" '.harms == ["requests-failed"]' $lossy "$(at 10s isolate '"node": "n2", "for": "1s"')" "${messages[@]}"
 check "a delay hides no request that waited for slow disks" '.wait >= .slowest and .slowest > 1200' "$healthy" "$(at 4s delay '"from": "n1", "both": true, "add": "60ms"')" \
     --set disk.fsync=700ms --set 'clients[0].endpoints=n1'

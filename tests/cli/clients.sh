@@ -37,7 +37,7 @@ check "they end at the deadline" '.failed > 0.5 and .slowest <= 5000' hashicorp 
 check "an unanswered request is not retried" '.failed > 0.2' etcd-3.6 "$retries" "$(fault pause n1)"
 check "a node without a leader refuses at once" '.slowest < 1000' nomad "$rotates" "$(fault isolate n1 10s)"
 check "with hold, it waits for a leader" '.slowest > 4000' nomad "$rotates"', "hold": "5s"' "$(fault isolate n1 10s)"
-check "Vault's forwarded requests hang until its keepalive expires, and their retries wait longer" '.outage > 30000 and .outage < 32000 and .wait > 50000' \
+check "Vault's forwarded requests hang until its keepalive expires, and their retries take longer" '.wait > 30000 and .wait < 32000 and .slowest > 50000' \
     vault "$writes"', "timeout": "60s", "retry_after": "1s"' "$(fault pause leader)"
 
 # ---- idle time ----
@@ -46,10 +46,10 @@ check "the pause after a refused request is no wait" '.failed > 0 and .wait < 10
     etcd-3.6 "$slow"', "timeout": "2s"' "$(fault crash leader)"
 check "nor is the pause after a lost command" '.wait < 3000' \
     etcd-3.6 '"propose": {"every": "10s", "from": "100ms", "ask": "leader"}' "$(fault isolate leader 5s)"
-check "a pause counts while no leader works" '.wait >= 55000 and .wait < 59000' \
+check "pauses between failed requests count" '.wait >= 50000 and .wait < 51000' \
     etcd-3.6 "$slow"', "timeout": "2s"' "$(fault crash all)"
 check "a failover just after the cold start is a wait" '.wait > 150' paper '"propose": {"every": "100ms"}, "timeout": "1s"' \
-    '{"when": {"record": "serving"}, "do": "crash", "node": "leader"}'
+    '{"when": {"record": "serving"}, "after": "300ms", "do": "crash", "node": "leader"}'
 
 # ---- requests to a faulty node ----
 for action in pause isolate disk-stall; do

@@ -36,7 +36,7 @@ check_harms "so is an ISR below its minimum" not-survived kafka "$(fault_entry s
 check_harms "so is the restart of an only replica" not-survived kafka "$(fault_entry stop b1 10s)" \
     --set 'topics[0].replication_factor=1' --set 'topics[0].min_insync_replicas=1'
 check_harms "so is a broker whose disk hangs for longer than its session" not-survived kafka "$(fault_entry disk-stall b1 14s)"
-check_harms "a follower that stalls writes, but returns before the ISR could shrink, is judged by the wait" client-outage kafka \
+check_harms "a follower that stalls writes, but returns before the ISR could shrink, stays within the producer's timeout" "" kafka \
     '{"at": "30s", "do": "hold", "from": "b3", "kinds": ["fetch"], "for": "20s"}'
 check_harms "records that expire are a harm" records-dropped kafka "$(fault_entry crash b1 25s)" \
     --set 'clients[0].produce.give_up=3s' --set 'clients[0].produce.timeout=2s'
@@ -118,20 +118,20 @@ check_no_harm "a broker that stays down" kafka '{"at": "30s", "do": "crash", "no
 # ---- ways to declare the harm as expected ----
 
 check_harms "expected_harms allows it" "(not-survived)" consul "$two_down" --set 'expected_harms=["not-survived"]'
-check_harms "  with short timeouts too" "(long-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expected_harms=["not-survived"]'
+check_harms "  with short timeouts too" "(long-outage) (client-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expected_harms=["not-survived"]'
 check_harms "  and by naming a long outage" "(not-survived)" consul "$two_down" --set 'expected_harms=["long-outage"]'
 check_harms "a check that bounds the wait allows it" "(not-survived)" consul "$two_down" --set 'expect={"client.wait_ms": "<= 40s"}'
-check_harms "  with short timeouts too" "(long-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expect={"client.wait_ms": "<= 40s"}'
+check_harms "  with short timeouts too" "(long-outage) (client-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expect={"client.wait_ms": "<= 40s"}'
 check_harms "an objective does not allow it" not-survived consul "$two_down" "${etcd[@]}" --objective 'client.wait_ms<=40s'
 
 # ---- an objective replaces the limits that come from timeouts ----
 
 slow=(consul '{"at": "30s", "do": "crash", "node": "leader"},
     {"at": "29s", "do": "clock-drift", "node": ["n1", "n2", "n3"], "ppm": -900000}' "${etcd[@]}")
-check_harms "a slow failover is a harm" long-outage "${slow[@]}"
+check_harms "a slow failover is a harm" "long-outage client-outage" "${slow[@]}"
 check_harms "  but not within an objective on waits" "" "${slow[@]}" --objective 'client.wait_ms<=40s'
 check_harms "  even if it ends after the run" "" "${slow[@]}" --objective 'client.wait_ms<=40s' --set duration=38s
-check_harms "  while another objective changes nothing" long-outage "${slow[@]}" --objective 'startup.total_ms<=40s'
+check_harms "  while another objective changes nothing" "long-outage client-outage" "${slow[@]}" --objective 'startup.total_ms<=40s'
 check_harms "an outage that never ends stays a harm" "no-leader clients-unserved long-outage" consul \
     '{"at": "110s", "do": "crash", "node": ["n1", "n2"]}' --objective 'client.wait_ms<=40s'
 
