@@ -46,8 +46,8 @@ plan busy '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
     "network": {"latency": "1ms"}, "disk": {"fsync": "2ms"},
     "clients": [{"propose": {"every": "100ms", "from": "3s", "ask": "leader"}, "timeout": "8s"}],
     "timeline": [{"at": "4s", "do": "disk-slow", "node": "leader", "fsync": "400ms", "for": "8s"}]}'
-holds "a slow leader answers nobody for two syncs, and stays leader" run_metrics_satisfy \
-    "790 < m['client.outage_ms'] < 810 and m['leaders.count'] == 1" "$folder/busy.json"
+holds "a slow leader answers nobody for a commit interval and two syncs, and stays leader" run_metrics_satisfy \
+    "890 < m['client.outage_ms'] < 910 and m['leaders.count'] == 1" "$folder/busy.json"
 # Runs busy.json with disk syncs of only 12 ms, and prints the run's trace hash and elections.
 # Arguments: flags of `run`.
 run_with_fast_disk() { "$program" run "$folder/busy.json" --format golden --set 'timeline[0].fsync=12ms' "$@"; }

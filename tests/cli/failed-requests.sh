@@ -31,10 +31,10 @@ for duration in 14s 18s; do
     expect "a duration of $duration does not hide failed requests" 1 "$program" compare "$raft" --strict --set "$hasty" --set duration=$duration
     expect "  and is no regression by itself" 0 "$program" compare "$raft" --strict --both "$hasty" --set duration=$duration
 done
-expect "adding retries passes, although requests then wait longer" 0 "$program" compare "$raft" --strict \
+expect "adding retries passes, although requests then take longer" 0 "$program" compare "$raft" --strict \
     --both "$hasty" --set 'clients[0].retry_after=100ms'
 expect "retries that leave most of the failures do not justify longer waits" 6 "$program" compare "$raft" --strict \
-    --both "$hasty" --both 'clients[0].timeout=20s' --both duration=30s --both 'timeline[0].for=5s' \
+    --both "$hasty" --both 'clients[0].propose.every=1s' --both 'clients[0].timeout=20s' --both duration=30s --both 'timeline[0].for=5s' \
     --both 'timeline[1]={"at": "15s", "do": "restart", "node": "leader"}' --set 'clients[0].retry_after=8s' --set 'clients[0].retries=1'
 holds "  which is a trade-off" judged UNDECIDED "mixed: median client wait rises"
 expect "an objective that is met by failing sooner does not pass" 6 "$program" compare "$raft" --strict \

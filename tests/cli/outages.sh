@@ -91,9 +91,9 @@ write_etcd_scenario '{"at": "3s", "do": "apply-stall", "node": "n1", "for": "2s"
 # Succeeds if the first pattern appears before the second in the last output.
 says_in_order() { says_like "$1.*$2"; }
 check_run "an outage of 7 s comes before a stall of 2 s" "harms == ['long-outage', 'apply-stalled', 'not-survived']" "$file"
-check_run "  but after one of 12 s" "harms == ['apply-stalled', 'long-outage', 'client-outage', 'not-survived']" "$file" \
+check_run "  but after one of 12 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" \
     --set 'timeline[1].for=12s'
-check_run "  or five of 2 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=10ms' \
+check_run "  or five of 2 s" "harms == ['apply-stalled', 'long-outage', 'client-outage', 'not-survived']" "$file" \
     --set "timeline=[$(printf '{"at": "%ss", "do": "apply-stall", "node": "all", "for": "2s"}, ' 1 4 7 10 13)
            {\"at\": \"16s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"7s\"}]"
 check_run "  and after a follower that never catches up" "harms == ['followers-behind', 'long-outage', 'not-survived']" "$file" \

@@ -41,7 +41,7 @@ refused "a buffer must hold a batch" "at least one batch" \
 "$program" explain "$folder/kill.json" --format json --set min.insync.replicas=2 >"$folder/out"
 holds "explain names the partition that held up a connection" \
     says_like "waited behind t/[0-5] on the producer's connection"
-"$program" explain "$folder/kill.json" -v "${pause[@]}" "${small[@]}" >"$folder/out"
+"$program" explain "$folder/kill.json" -v --set 'clients[0].produce.buffer=64KiB' --set 'clients[0].produce.size=8kB' >"$folder/out"
 tells "explain names a full buffer" "the producer's buffer was full"
 
 slow=(--set 'timeline=[{"at": "10s", "do": "disk-slow", "node": "b1", "fsync": "400ms"}]'

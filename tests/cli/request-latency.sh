@@ -70,12 +70,13 @@ check "the cold start and requests in flight do not" 0 "answer == 'met'" \
     run "$raft" "${cold[@]}" --set 'timeline=[]' "${every[@]}"
 check "a cold start that never ends does" 1 "answer == 'missed'" \
     run "$raft" "${cold[@]}" --set 'timeline=[{"at": "1ms", "do": "crash", "node": ["n1", "n2"]}]' "${every[@]}"
-check "so does a record that is never answered" 1 "metric['unended']" \
+check "a record that is never answered counts with its age" 1 "value > 90000" \
     run "$kafka" --set 'timeline[0].node=["b1", "b2", "b3"]' "${every[@]}"
-check "the extra time shows a late fault, and adds no fast requests" 1 "metric['p50'] < 1000 and metric['count'] == 24" \
-    run "$kafka" --set duration=15001ms "${every[@]}"
-check "acks=0 cannot measure it" 6 "'acks=0' in reason" run "$kafka" --set 'clients[0].produce.acks=0' "${every[@]}"
-check "nor can a client without replies" 6 "'replies' in reason" \
+check "requests of the extra time count only in the slowest request" 0 \
+    "metric['count'] == 23 and page['metrics']['client.slowest_ms'] > 8000" run "$kafka" --set duration=15001ms
+check "with acks=0, a lost record counts as failed" 1 "value is None and metric['unended'] and metric['p50'] < 10" \
+    run "$kafka" --set 'clients[0].produce.acks=0' "${every[@]}"
+check "so does a lost command of a client without replies" 1 "value is None and metric['unended'] and metric['p50'] < 20" \
     run "$raft" --set 'clients=[{"propose": {"every": "1s", "ask": "leader"}}]' "${every[@]}"
 refused "it has no value per run" "no value per run" compare "$raft" --set duration=9s --metric $latency
 holds "  and the error names a flag that takes it" grep -qF -e "--objective '$latency.p50<=500ms'" "$folder/err"
