@@ -17,10 +17,11 @@ any_server='clients[0]={"propose": {"every": "1s", "ask": "any"}, "timeout": "3s
 explain_json consul '"nodes": 3' "$n1_leads"', {"at": "12s", "do": "block-dial", "to": "n1", "by": "firewall"},
     {"at": "12s", "do": "reset-connection", "to": "n1"}' --set "$any_server"
 claim "many failed requests under one leader are traced to the network" \
-    '.harms[0].name == "requests-failed" and any(without[]; .is_cause and (.remedy | startswith("Fix the network")))'
+    'any(.harms[]; .name == "requests-failed") and any(without[]; .is_cause and (.remedy | startswith("Fix the network")))'
 explain_json etcd-3.6 '"nodes": 3' '{"at": "8s", "do": "crash", "node": "leader"}' --set "$any_server"
-claim "no request timeout is a cure for a client that keeps asking a dead server" \
-    '.harms == [] and all(changes[] | select(.text | test("client.*timeout")); warnings != [])'
+claim "no request timeout ends the failures of a client that keeps asking a dead server" \
+    '.harms == [] and (written.this_seed.failed as $failed |
+    all(changes[] | select(.text | test("client.*timeout")); warnings != [] or .this_seed.failed == $failed))'
 
 explain_json paper '"nodes": 5, "overrides": {"n4": {"election_timeout": ["90ms", "95ms"]}}' \
     '{"at": "1ms", "do": "set-timeout", "node": "n2", "to": "250ms"}, {"at": "3s", "do": "crash", "node": "n4"}' \

@@ -7,7 +7,7 @@ explain incidents/lost-records --runs 3
 holds "the usual cure of lost records comes first, although clients wait a little longer" \
     advised_first "acks = all" "replication factor 3" "Harm left: long time without service" "| 0/0 6"
 holds "  and a wait that only changes its name is no new harm" eval '! advised "acks = all" "replication factor 3" "New harm"'
-holds "half of that cure says what it costs" advised "acks = all for the producer) New harm" "Worse: longest wait and failed requests"
+holds "half of that cure says what it costs" advised "acks = all for the producer) Worse: longest wait and failed requests"
 holds "a setting is a cause" blamed "isolation of b1" "producers that wait only for the leader"
 holds "a cause's remedy is on its row" advised "Without the network isolation" "Remedy: fix the network" "timeline[0].skip=true"
 holds "rows from few runs say so" says "The rows rest on only 4 runs"

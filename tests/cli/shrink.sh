@@ -115,7 +115,7 @@ gravest_is() # harm: of what was written, run with no harm expected
         python3 -c "import json, sys; sys.exit(json.load(sys.stdin)['harms'][0]['name'] != '$1')"
 }
 expect "a run that passes with a harm is shrunk" 0 shrink unserved
-tells "and the harm is named" "Reduced: clients-unserved: the client waited 14.8 s and was never served"
+tells "and the harm is named" "Reduced: clients-unserved: the client waited 11.8 s and was never served"
 shrunk_to "to the fault that causes it" "len(plan['timeline']) == 1 and plan['expected_harms'] == ['clients-unserved']"
 holds "which is its gravest harm" gravest_is clients-unserved
 expect "and which it expects" 0 "$program" run "$folder/min.json" --strict

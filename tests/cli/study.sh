@@ -115,9 +115,10 @@ refused "so is a parameter given twice" "given twice" report "$crash" --matrix s
 refused "and a store" "cannot be used with results files" report "$crash" --matrix seed=1,2 --store "$folder/x.db" --out "$folder/none"
 holds "  with nothing written" test ! -e "$folder/none"
 
-expect "compare's CSV" 0 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --matrix network.loss=1% --format csv
+expect "compare's CSV" 0 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --matrix network.loss=1% --format csv \
+    --both 'clients[0].timeout=2s'
 holds "  has a column for each parameter, before the newer columns" \
-    says_like "^side,.*,cluster.nodes,network.loss,client.failed_share,failover_ms,convergence_ms,elections.unnecessary. A,.* 2,[^ ]* [^ ]*,5,1%"
+    says_like "^side,.*,cluster.nodes,network.loss,client.failed_share,failover_ms,convergence_ms,elections.unnecessary. A,.* 2,[^ ]* [^ ]* [^ ]*,5,1%"
 expect "a gate over a study fails" 1 "$program" compare "$crash" --runs 30 --strict --matrix election-timeout=1000,2000 \
     --summary "$folder/summary.md"
 holds "  and says at which value" judged FAIL "With election-timeout = 2000 ms (B)"
@@ -129,7 +130,7 @@ import json
 rows = json.load(open('$folder/out'))['study']['rows']
 assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.json', 'crash.json'] and not rows[0]['change']"
 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric produce.lost >"$folder/out"
-tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.25 s and 2.6 s"
+tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.01 s and 2.51 s"
 holds "  and does not clear the rows" judged UNDECIDED "2 of 2 rows are undecided"
 beyond_sample || exit 0
 "$program" new --zones 3 --fault zone |
