@@ -44,7 +44,7 @@ plan clients '{"duration": "9s", "cluster": {"nodes": 3}, "clients": [{"propose"
   "timeline": [{"at": "5s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..10"}}'
 save_with_default clients 'clients[0].propose.ask' any
 expect "a client's default is found although the client has moved" 0 check clients.json --format json \
-    --set 'clients=[{"propose": {"every": "100ms", "ask": "leader"}}, {"propose": {"every": "200ms"}}]'
+    --set 'clients=[{"propose": {"every": "4s", "ask": "leader", "until": "4500ms"}}, {"propose": {"every": "200ms"}}]'
 holds "  and is named" json_has '.checks[0].changed_defaults[0] | .key == "clients[0].propose.ask" and .saved == "any"'
 
 plan kube '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "kubeadm"}}, "sweep": {"seeds": "1..3"},
