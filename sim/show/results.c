@@ -213,9 +213,9 @@ static struct strs convergence_lines(const struct results *results)
     const char *median = IF(results->runs > 1, "p50 "), *of_raft = raft_convergence_line(results);
     if (!results->cold_starts.count)
         return STRS(of_runs, of_partitions, of_raft);
-    const char *wait =
-        IF(results->cold_waits.count, "; %s waited %s%s", results->topics ? "producers" : "clients",
-           median, result_time_text(results->cold_waits.p50));
+    const char *wait = IF(results->cold_waits.count, "; %s waited %s%s",
+                          results->producers ? "producers" : "clients", median,
+                          result_time_text(results->cold_waits.p50));
     if (results->only_cold_starts)
         return STRS(of_runs, of_partitions, str("%s%s", of_raft, wait));
     return STRS(of_runs, of_partitions, of_raft,

@@ -60,6 +60,27 @@ for limit in 10ms 2s; do
     holds "nor is it beside a limit of $limit, which is missed or has room for the slow request" lacks "$hint"
 done
 
+# ---- no fault excuses a wait ----
+
+plan far '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "clients": [{"propose": {"every": "100ms"}}],
+ "network": {"latency": "1ms", "links": [{"from": "n3", "rtt": "1200ms"}]}}'
+for timeline in '' '{"at": "0s", "do": "loss", "probability": "1%"}'; do
+    "$program" run "$folder/far.json" --set "timeline=[$timeline]" --format json >"$folder/out"
+    holds "one slow site shows in the slowest request, and not in the wait${timeline:+, also with packet loss}" \
+        json_has '.metrics | .["client.slowest_ms"] > 1200 and .["client.wait_ms"] < 500'
+done
+for seconds in 25 40; do
+    "$program" run "$folder/slow.json" --set cluster.raft.preset=vault --set 'clients[0].timeout=60s' --set duration=16s \
+        --set "timeline=[{\"at\": \"15s\", \"do\": \"pause\", \"node\": \"follower\", \"for\": \"${seconds}s\"}]" \
+        --set 'clients[0].propose.ask=any' --format json >"$folder/out"
+    holds "so does a follower that pauses for $seconds s" json_has ".metrics | .[\"client.slowest_ms\"] > ${seconds}e3 - 1000 and .[\"client.wait_ms\"] < 500"
+done
+plan zone '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "kraft"}}, "network": {"latency": "1ms"},
+ "topics": [{"name": "t", "partitions": 3}], "timeline": [{"at": "5s", "do": "delay", "from": "n3", "both": true, "add": "200ms"}],
+ "clients": [{"produce": {"topic": "t", "every": "20ms"}}, {"consume": {"topic": "t", "group": "g"}}]}'
+expect "writes that are still in flight to a slow broker at the end are no failure" 0 "$program" run "$folder/zone.json"
+holds "  and a consumer's cold start is not called a producer's" lacks "producers waited"
+
 # ---- availability ----
 
 expect "a cluster without a fault is always available" 0 "$program" sweep "$crash" "${calm[@]}" --runs 5 --objective 'availability>=100%'
