@@ -68,10 +68,14 @@ const char *clients_failures_text(const struct results *results)
 static const char *counts_line(const struct results *results)
 {
     const struct request_results *requests = &results->requests;
+    const char *unfinished =
+        IF(requests->unfinished, "%s%s %s unfinished at the end%s", str_count(requests->unfinished),
+           IF(requests->total, " more"), requests->unfinished == 1 ? "was" : "were",
+           IF(results->runs > 1, " of their runs"));
     if (!requests->total)
         return JOIN(
             "; ", IF(requests->counted, "no %s ended after the cold start", request_word(results)),
-            clients_failures_text(results));
+            clients_failures_text(results), unfinished);
     const char *count = count_per_run(results), *kind = main_kind(results);
     return JOIN("; ",
                 str("%s %s%s%s", count, request_word(results), IF(strcmp(count, "1") != 0, "s"),
@@ -80,7 +84,8 @@ static const char *counts_line(const struct results *results)
                             IF(has_several_kinds(results), "mainly: "), kind)
                       : "none failed",
                 IF(*share_of_worst(results), "%s for the worst %s", share_of_worst(results),
-                   client_word(results)));
+                   client_word(results)),
+                unfinished);
 }
 
 /* ---- times ---- */

@@ -74,8 +74,8 @@ struct first_terms {
 /* The requests of all clients together. */
 struct request_results {
     bool counted; /* false without a client, and for results files that have no counts */
-    uint64_t total, failed[REQUEST_RESULT_COUNT]; /* over all runs */
-    struct value failed_share;                    /* the mean of request.failed_share */
+    uint64_t total, unfinished, failed[REQUEST_RESULT_COUNT]; /* over all runs */
+    struct value failed_share;                                /* the mean of request.failed_share */
     /* Each run's percentiles of request.latency_ms, where INFINITY is a failed request, and its
      * client.slowest_ms. */
     struct result_times median, p99, slowest;

@@ -389,6 +389,7 @@ static struct request_results summarise_requests(const struct pool *pool)
     struct request_results requests = {
         .counted = summarise_times(pool, count, true, NULL).count > 0,
         .total = total_of(pool, count),
+        .unfinished = total_of(pool, metric_named("request.unfinished")),
         .failed_share = mean_share(pool, "request.failed_share"),
         .median = summarise_samples(pool, count, pool_latencies(pool, KEPT_MEDIAN), NULL),
         .p99 = summarise_samples(pool, count, pool_latencies(pool, KEPT_P99), NULL),

@@ -79,6 +79,8 @@ for transport in tcp messages; do
     check "  but not if two faults drop those of both followers" '.harms == ["requests-failed"]' "$healthy" \
         "$(at 4s drop '"from": "n1", "kinds": ["propose"]'), $(at 4s drop '"from": "n2", "kinds": ["propose"]')" "${over[@]}"
 done
+check "two of five nodes may lose their links to the leader" '.failed > 0.2 and .harms == []' "$healthy" \
+    '{"at": "1ms", "do": "campaign", "node": "n1"}, '"$(at 4s cut '"from": "n1", "to": ["n4", "n5"], "both": true')" --set cluster.nodes=5
 check "TCP's backoff after a power loss is no harm" '.failed > 0.2 and .wait < 1000 and .harms == []' "$healthy" \
     "$(at 6s crash '"node": "n1", "power": true, "for": "15s"')" --set 'clients[0].reconnect=1s'
 

@@ -81,8 +81,16 @@ plan zone '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "kraft
 expect "writes that are still in flight to a slow broker at the end are no failure" 0 "$program" run "$folder/zone.json"
 holds "  and a consumer's cold start is not called a producer's" lacks "producers waited"
 
+"$program" run "$folder/zone.json" --set 'topics[0]={"name": "t", "partitions": 1, "replication_factor": 1}' --set duration=9s \
+    --set 'clients=[{"produce": {"topic": "t", "every": "100ms", "acks": 0}}]' \
+    --set 'timeline=[{"at": "7s", "do": "crash", "node": "partition-leader:t/0"}]' >"$folder/out"
+holds "records that are never stored are counted as unfinished" says_like "none failed; [0-9]+ more were unfinished at the end"
+
 # ---- availability ----
 
 expect "a cluster without a fault is always available" 0 "$program" sweep "$crash" "${calm[@]}" --runs 5 --objective 'availability>=100%'
+expect "a long cold start does not dilute an outage" 0 "$program" run "$crash" --set duration=30s --set cluster.startup=20s --format json \
+    --set 'timeline=[{"at": "25s", "do": "pause", "node": "all", "for": "4s"}]'
+holds "  so that 4 s of the last 10 s are over 40 %" json_has '.metrics.availability | . > 0.3 and . < 0.6'
 expect "one whose first leader comes after the duration never is" 0 "$program" run "$crash" "${calm[@]}" --set 'clients=[]' \
     --set duration=20ms --set 'expect={"availability": "== 0", "leaders.count": "== 1"}'

@@ -151,8 +151,8 @@ static const struct {
      "'at': 'n2'}], 'timeline': [" ELECT_N1 ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 1},
     {"nor is one that stops sending just before the end",
-     "'duration': '17s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
-     "'until': '16s'}, 'at': 'n2'}], 'timeline': [" ELECT_N1
+     "'duration': '20s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
+     "'until': '19s'}, 'at': 'n2'}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 1},
     {"unless the node has come back since",

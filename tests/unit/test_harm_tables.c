@@ -217,6 +217,10 @@ static const struct decision clients[] = {
      RAFT("50s") AT_N3 LED(N3_DOWN("5s", "25s") THEN("6s", "crash", ON("n2") FOR("8s")))
      OBJECTIVES("'failover_ms': '<= 20s'"),
      "harms: client-outage not-survived"},
+    {"nor a shorter one at another time",
+     RAFT("50s") AT_N3 LED(OUTAGE("5s", "15s") N3_DOWN("30s", "9s"))
+     OBJECTIVES("'failover_ms': '<= 20s'"),
+     "harms: client-outage not-survived"},
     {"the whole wait is reported",
      RAFT("40s") AT_N3 LED(N3_DOWN("5s", "18s") THEN("6s", "crash", ON("n2") FOR("8s"))),
      "harms: long-outage client-outage not-survived | client-outage/length: 18..18.3"},

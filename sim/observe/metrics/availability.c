@@ -26,8 +26,8 @@ static const struct metric metrics[] = {
     [LEADERLESS] = {"leaderless_ms", "time without a working leader, including the cold start",
                     UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [AVAILABILITY] = {"availability",
-                      "share of the time that is in no outage. The cold start is no outage, but "
-                      "the share is 0 if no leader has worked yet",
+                      "share of the time after the cold start with a working leader; 0 if no "
+                      "leader has worked yet",
                       UNIT_FRACTION, METRIC_RUN, WORSE_LOWER},
     [COMMIT_GAP] = {"commit_gap_ms", "longest time without a commit while a command was waiting",
                     UNIT_MS, METRIC_RUN, WORSE_HIGHER},
@@ -90,13 +90,6 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
 }
 
-static bool is_within_cold_start(const struct measures *measures, const struct period *period)
-{
-    struct outage first = {0};
-    return outage_next(measures, OUTAGES_OF(LEADER), &first) &&
-           (first.ending == ENDED_NEVER || first.to_ns >= period->to_ns);
-}
-
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
@@ -115,11 +108,11 @@ static struct value value(const void *state, const struct measures *measures, ui
     case LEADERLESS_SHARE: {
         if (period->to_ns <= period->from_ns)
             return (struct value){0};
-        if (row == AVAILABILITY && is_within_cold_start(measures, period))
-            return value_of(0);
         uint64_t without_ns = leaderless_within(measures, time, true).total_ns;
         uint64_t of_ns = period_divisor_ns(measures, period);
-        double share = (double)min_u64(without_ns, of_ns) / (double)of_ns;
+        if (row == AVAILABILITY) /* the cold start is neither uptime nor downtime */
+            of_ns -= min_u64(of_ns, leaderless_within(measures, time, false).total_ns - without_ns);
+        double share = of_ns ? (double)min_u64(without_ns, of_ns) / (double)of_ns : 1;
         return value_of(row == AVAILABILITY ? 1.0 - share : share);
     }
     case COMMIT_GAP:
@@ -146,9 +139,12 @@ static struct run_part find_part(const void *state, const struct measures *measu
 {
     if (row == COMMIT_GAP)
         return ((const struct availability *)state)->gaps[period->window];
-    bool skips_start =
-        row != LEADERLESS && !(row == AVAILABILITY && is_within_cold_start(measures, period));
-    return leaderless_within(measures, period_time(period), skips_start).longest;
+    const struct run_part longest =
+        leaderless_within(measures, period_time(period), row != LEADERLESS).longest;
+    /* A period that lies within the cold start is not available. */
+    return longest.kind || row != AVAILABILITY || value(state, measures, row, period).number > 0
+               ? longest
+               : leaderless_within(measures, period_time(period), false).longest;
 }
 
 const struct family family_availability = {

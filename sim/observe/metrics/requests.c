@@ -2,7 +2,7 @@
 #include "sim/observe/measure/metric.h"
 
 /* The rows of the kinds of failure follow, in the order of enum request_result. */
-enum row { COUNT, FAILED_SHARE, FIRST_KIND };
+enum row { COUNT, FAILED_SHARE, UNFINISHED, FIRST_KIND };
 
 /* A good change may turn one kind of failure into another, so no direction is worse. */
 #define KIND(name, help)                                                                           \
@@ -16,6 +16,10 @@ static const struct metric metrics[] = {
      UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
     {"request.failed_share", "share of request.count that failed, for all clients together",
      UNIT_FRACTION, METRIC_RUN, WORSE_HIGHER},
+    {"request.unfinished",
+     "requests that had been under way for over 1 s when the run ended. They are not in "
+     "request.count, but in request.latency_ms with their age",
+     UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
     KIND("timeout", "requests that got no reply in time"),
     KIND("no_connection", "requests that could not reach their node"),
     KIND("no_leader", "requests that failed because no leader was known"),
@@ -36,6 +40,8 @@ static struct value count_requests(const void *state, const struct measures *mea
     if (!measures_cluster(measures)->scenario->client_count)
         return (struct value){0};
     const uint64_t *counts = measures_request_counts(measures);
+    if (row == UNFINISHED)
+        return value_of((double)counts[REQUEST_UNDER_WAY]);
     if (row >= FIRST_KIND)
         return value_of((double)counts[REQUEST_TIMEOUT + row - FIRST_KIND]);
     uint64_t failed = 0;

@@ -37,8 +37,7 @@ static inline void add_to_period(struct period_figures *period,
     uint64_t took_ns = request_latency_ns(request);
     if (request->outcome == REQUEST_OK && took_ns > request_latency_ns(&period->slowest))
         period->slowest = *request;
-    /* A request that is under way at the end counts only if it is slow already. */
-    if (!counted || (request->outcome == REQUEST_UNDER_WAY && took_ns <= LONG_WAIT_NS))
+    if (!counted)
         return;
     time_counts_add(&period->latencies, request_failed(request) ? NS_MAX : took_ns, 1);
     if (request->partition && request->outcome != REQUEST_LOST)
@@ -50,6 +49,8 @@ void figures_add_request(struct figures *figures, const struct client_request *r
 {
     if (request->is_cold)
         return;
+    /* A request that is under way at the end counts only if it is slow already. */
+    counted &= request->outcome != REQUEST_UNDER_WAY || request_latency_ns(request) > LONG_WAIT_NS;
     figures->counts[request->outcome] += counted;
     for (uint32_t i = 0; i < figures->period_count; i++) {
         struct period_figures *period = &figures->periods[i];

@@ -100,7 +100,7 @@ static cJSON *tree_of_requests(const struct request_results *requests)
     for (enum request_result kind = 0; kind < REQUEST_RESULT_COUNT; kind++)
         ADD_KEYS(kinds,
                  KEY_IF(requests->failed[kind], request_result_name(kind), requests->failed[kind]));
-    return OBJECT(KEY("requests", requests->total),
+    return OBJECT(KEY("requests", requests->total), KEY("unfinished", requests->unfinished),
                   KEY("failed_share", tree_of_value(requests->failed_share)), KEY("failed", kinds),
                   KEY("median", tree_of_latencies(&requests->median)),
                   KEY("p99", tree_of_latencies(&requests->p99)),

@@ -102,18 +102,14 @@ static bool check_no_conflict(const struct baseline_source *source)
                   source->path, scan_spot(text, (size_t)(marker + 1 - text)).line);
 }
 
-/* Up to format 3, rules guessed whether an outage needed a repair. */
-static void migrate_format_3(struct baseline *baseline)
-{
-    baseline->redefined_outcomes |= HARM_BIT(not_survived);
-}
-
-/* Up to format 4, faults excused slow replies, and availability included the cold start. */
+/* Up to format 4, faults excused slow replies, availability included the cold start, and other
+ * rules decided whether an outage needed a repair. */
 static void migrate_format_4(struct baseline *baseline)
 {
     baseline->has_old_figures = true;
     baseline->redefined_outcomes |= HARM_BIT(clients_unserved) | HARM_BIT(client_outage) |
-                                    HARM_BIT(requests_failed) | HARM_BIT(backlog);
+                                    HARM_BIT(requests_failed) | HARM_BIT(backlog) |
+                                    HARM_BIT(not_survived);
 }
 
 static bool read_any_format(struct baseline *baseline, struct baseline_source *source)
@@ -135,8 +131,6 @@ static bool read_any_format(struct baseline *baseline, struct baseline_source *s
     bool is_read = format >= FIRST_JSON_FORMAT || may_be_json(text)
                        ? read_json_baseline(baseline, source)
                        : read_binary_baseline(baseline, source, format);
-    if (is_read && format <= 3)
-        migrate_format_3(baseline);
     if (is_read && format <= 4)
         migrate_format_4(baseline);
     return is_read;
