@@ -20,6 +20,10 @@ holds "sweep, test, report and a study of one row agree in status and results" \
 figures='[.metrics["produce.unknown"], .harms[].name]'
 holds "a loose objective adds no dropped records" \
     diff <(query "$figures" run "$dead") <(query "$figures" run "$dead" --objective 'cold_start_ms<=5m')
+two_crashes=(run "$calm" --set duration=20s --set 'clients=[{"propose": {"every": "100ms", "ask": "leader"}}]'
+    --set 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}, {"at": "15s", "do": "crash", "node": "leader"}]')
+holds "  and hides no lost commands" \
+    query '.metrics | .["client.failed_share"] > 0.1' "${two_crashes[@]}" --objective 'failover_ms<=2m'
 expect "but a long limit is still awaited" 1 "$program" run "$dead" --objective 'client.wait_ms<=5m'
 lossy=(run "$calm" --seed 5 --set network.transport=messages --set 'timeline=[{"at": "9s", "do": "loss", "probability": 0.72}]')
 holds "heavy loss causes an outage that outlasts the extra time" query '.metrics.not_converged == 1' "${lossy[@]}"

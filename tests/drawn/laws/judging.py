@@ -9,6 +9,7 @@ from scenario_facts import Json, election_timeout_ms, is_rolling, ms, ordinary_f
 
 HARMS = ["no-leader", "partitions-down", "clients-unserved", "not-survived"]
 DAMAGE = ["data.lost", "produce.lost", "produce.conflicting"]
+REQUEST_COUNTS = ("request.count", "request.failed.")
 WAITING = ["clients.unserved", "consume.stopped_groups", "consume.stalled_partitions", "produce.stalled_partitions"]
 CHECKS = [("leaders.count", "== 0"), ("failover.total_ms", "== null"), ("liveness", "absent"), ("terms.begun", "<= 3")]
 
@@ -30,7 +31,7 @@ def judging_changes_nothing(case: Case) -> Iterator[str]:
 
     reports/methods.md: "Counts stop when only a check or an objective prolongs the run, unless the cluster then recovers.
     Counts of waiting clients and partitions follow the list of outages, which includes that time."
-    reports/methods.md: "Lost data, broken rules and the final state always count."
+    reports/methods.md: "Lost data, failed requests, broken rules and the final state always count."
     docs/reference.md: "The old leader has resumed, but has neither committed a new entry nor lasted an election timeout.
     If it is deposed now, its outage has not ended."
     """
@@ -67,7 +68,10 @@ def judging_changes_nothing(case: Case) -> Iterator[str]:
         return
     case.count("same end" if plain.get("ran_on_ms") == limited.get("ran_on_ms") else "waited longer", scenario)
     changed = differences(counts(plain), counts(limited))
-    if any(name not in DAMAGE or after < before for name, (before, after) in changed.items() if name not in WAITING):
+    if plain["metrics"].get("request.count") != limited["metrics"].get("request.count"):  # more requests have ended
+        changed = {name: values for name, values in changed.items() if not name.endswith("failed_share")}
+    if any(name not in DAMAGE and not name.startswith(REQUEST_COUNTS) or after < before
+           for name, (before, after) in changed.items() if name not in WAITING):
         yield f"{limit} changes {changed}"
 
 
