@@ -50,7 +50,7 @@ holds "a long cold start is marked from the start of the run" marks quorum-seed1
 "$program" sweep "$folder/quorum.json" --runs 2 --set duration=50s --set 'clients=[{"propose": {"every": "100ms"}}]' \
     --set 'timeline=[{"at": "4s", "do": "crash", "node": "majority", "for": "10s"},
     {"at": "20s", "do": "apply-stall", "node": "all", "for": "20s"}]' >"$folder/out"
-tells "a count of clients' outages says which it leaves out" "for a long time, apart from long outages of a leader"
+tells "a sweep reports the clients' outages beside those of the leader" "left clients without service for a long time"
 
 block() # plot, name: prints the rows of that block of its data
 {
