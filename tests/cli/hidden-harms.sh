@@ -42,7 +42,7 @@ expect "expecting frequent waits allows the failovers behind them" 0 "$program" 
 
 # ---- idle topics and objectives ----
 from_n1=(--set 'clients[0].at=n1' --set 'clients[0].propose.ask=leader' --set 'clients[0].timeout=9s')
-check_harms "a topic does not raise the limit of a Raft client" client-outage etcd \
+check_harms "a topic does not raise the limit of a Raft client" "client-outage not-survived" etcd \
     --set 'topics=[{"name": "idle", "partitions": 1, "replication_factor": 3}]' --set elector.rules=kraft \
     "${from_n1[@]}" --set 'timeline=[{"at": "20s", "do": "hold", "kinds": ["call"], "for": "18s"}]'
 slow=(--set 'timeline=[{"at": "19s", "do": "clock-drift", "node": "all", "ppm": -900000}, {"at": "20s", "do": "crash", "node": "leader"}]')
@@ -51,7 +51,7 @@ check_harms "  but no run beyond it" "long-outage client-outage" etcd "${slow[@]
 check_harms "one long failover within an objective does not hide frequent freezes" "long-outage client-outage" etcd "${freezes[@]}" --set duration=100s \
     --set 'timeline=[{"at": "69s", "do": "clock-drift", "node": "all", "ppm": -800000}, {"at": "70s", "do": "crash", "node": "leader"}]' \
     --objective 'failover_ms<=15s'
-check_harms "an objective does not allow any number of long waits" client-outage etcd --set duration=100s \
+check_harms "an objective does not allow any number of long waits" "client-outage not-survived" etcd --set duration=100s \
     "${from_n1[@]}" --set 'chaos=[{"every": "12s", "do": "hold", "kinds": ["call"], "for": "8s"}]' --objective 'client.wait_ms<=10s'
 
 # ---- the cold start ----
