@@ -5,12 +5,15 @@ program=$(realpath "$program")
 # Use a short path to raftsim, because a long one would wrap the suggested commands.
 cd "$folder" && ln -s "$program" raftsim || exit 1
 
-# Runs raftsim and succeeds if its output fits 40 lines and suggests -v. Arguments: those of raftsim.
+# Runs raftsim and succeeds if its output fits 40 lines and suggests -v. compare may have five more, since it gives each
+# of the clients' figures a row. Arguments: those of raftsim.
 run_and_check_fits_screen()
 {
     ./raftsim "$@" >out
     wc -l out
-    [ "$(wc -l <out)" -le 40 ] && fits out && said "^Add -v "
+    local most=40
+    [ "$1" != compare ] || most=45
+    [ "$(wc -l <out)" -le $most ] && fits out && said "^Add -v "
 }
 for preset in etcd kraft; do
     for fault in crash zone rolling-restart; do

@@ -51,10 +51,10 @@ for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), stri
     assert (folder / page).parent.joinpath(facts["linkedFrom"]["path"]).samefile(folder / "index.html")
     assert verdict != "PASS" or wait_page in (page, None), title
     if wait_page and "*" not in wait:
-        results = json.dumps(facts_of(wait_page)["results"])
-        assert re.search(f"waited (up to |at least )?{wait.removeprefix('>=')}", results), (title, wait, results)
+        shown = facts_of(wait_page)["wait"]["value"]
+        assert shown.removeprefix("at least ") == wait.removeprefix(">="), (title, wait, shown)
     if failed_page and "<" not in failed:
-        share = re.search(r"([\d.]+) % of \w+ failed", json.dumps(facts_of(failed_page)["results"]))
+        share = re.search(r"([\d.]+) % of \w+ failed", facts_of(failed_page)["wait"]["caption"])
         assert share, title
         assert abs(float(share[1]) - float(failed.split()[0])) <= 0.55, (title, failed, share[0])
     if line["fault"] == "one-way":
