@@ -58,7 +58,7 @@ check_strict_run "  a bound on the leader's outages does not" 1 cut --set 'expec
 check_strict_run "  nor one of a window without it" 1 cut --set 'windows={"end": ["80s", "100s"]}' \
     --set 'expect={"client.wait_ms@end": "<= 70s"}'
 check_harms "  a long timeout of the client does not hide it" "client-outage not-survived" cut --set 'clients[0].timeout=90s'
-check_harms "  but it adds up to 10 s to the limit" "" cut --set 'clients[0].timeout=10s' \
+check_harms "  but it adds up to 10 s to the limit" not-survived cut --set 'clients[0].timeout=10s' \
     --set 'timeline=[{"at": "10s", "do": "drop", "kinds": ["call"], "for": "12s"}]'
 check_strict_run "  a check that nothing is read does not expect it" 1 cut --set 'expect={"read.count": "== 0"}'
 check_harms "  a client that gives up before it heals was never served again" clients-unserved cut --set 'clients[0].propose.until=50s'
