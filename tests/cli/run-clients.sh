@@ -78,8 +78,15 @@ done
 plan zone '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "kraft"}}, "network": {"latency": "1ms"},
  "topics": [{"name": "t", "partitions": 3}], "timeline": [{"at": "5s", "do": "delay", "from": "n3", "both": true, "add": "200ms"}],
  "clients": [{"produce": {"topic": "t", "every": "20ms"}}, {"consume": {"topic": "t", "group": "g"}}]}'
-expect "writes that are still in flight to a slow broker at the end are no failure" 0 "$program" run "$folder/zone.json"
-holds "  and a consumer's cold start is not called a producer's" lacks "producers waited"
+plan zones '{"seed": 4, "duration": "40s", "network": {"latency": "1ms"}, "objectives": {"client.wait_ms": "<= 10s"},
+ "cluster": {"nodes": ["b1", "b2", "b3", "b4", "b5", "b6", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"],
+             "zones": ["a", "b", "c"], "raft": {"preset": "kraft"}},
+ "topics": [{"name": "orders", "partitions": 12, "replication_factor": 3, "min.insync.replicas": 2}],
+ "clients": [{"produce": {"topic": "orders", "every": {"exponential": "20ms"}, "acks": "all"}}],
+ "timeline": [{"at": "10s", "do": "delay", "to": "zone:c", "both": true, "add": "200ms"}]}'
+expect "writes that are still in flight to a slow zone at the end are no failure" 0 "$program" run "$folder/zones.json"
+"$program" run "$folder/zone.json" >"$folder/out"
+holds "a consumer's cold start is not called a producer's" lacks "producers waited"
 
 "$program" run "$folder/zone.json" --set 'topics[0]={"name": "t", "partitions": 1, "replication_factor": 1}' --set duration=9s \
     --set 'clients=[{"produce": {"topic": "t", "every": "100ms", "acks": 0}}]' \

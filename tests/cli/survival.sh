@@ -64,6 +64,12 @@ tells "  and the verdict says what the rerun showed" "was still down after 60 s 
 tells "  with the command that repeats it" "--set without_repair.from=34s"
 "$program" run "$folder/consul.json" "${hung[@]}" --set without_repair.from=34s --format json >"$folder/out"
 holds "  in which the outage never ends" jq -e 'any(.outages[]; .subject == "leader" and .ended == "never")' "$folder/out"
+plan patient '{"seed": 14, "duration": "124s", "network": {"latency": "1ms"},
+    "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft"}},
+    "topics": [{"name": "orders", "partitions": 1, "replication_factor": 2, "min.insync.replicas": 1}],
+    "clients": [{"produce": {"topic": "orders", "every": {"exponential": "100ms"}, "acks": "all"}}]}'
+check_harms "a producer that would recover after two of its timeouts needs no repair" "" patient \
+    "$(fault_entry pause b2 40s 20s), $(fault_entry isolate partition-leader:orders/0 20s 74s)"
 hasty=(--set cluster.warm_start=true --set cluster.startup=10s --set duration=60s "${etcd[@]}")
 expect "a node stops while another is still starting" 0 "$program" run "$folder/consul.json" "${hasty[@]}" --format json \
     --set "timeline=[$(fault_entry crash n1 1s 10s), $(fault_entry crash n2 20s 14s)]"
