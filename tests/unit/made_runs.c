@@ -9,7 +9,8 @@
 
 static const char raft_text[] =
     "{'name': 'made', 'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
-    "['1s', '2s'], 'heartbeat': '100ms'}}, 'clients': [{'propose': {'every': '500ms'}}], "
+    "['1s', '2s'], 'heartbeat': '100ms'}}, 'clients': [{'propose': {'every': '500ms'}, "
+    "'timeout': '1s'}], "
     "'timeline': [{'at': '4s', 'do': 'crash', 'node': 'leader'}]}";
 static const char kafka_text[] =
     "{'name': 'made', 'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "

@@ -69,7 +69,7 @@ def judging_changes_nothing(case: Case) -> Iterator[str]:
     case.count("same end" if plain.get("ran_on_ms") == limited.get("ran_on_ms") else "waited longer", scenario)
     changed = differences(counts(plain), counts(limited))
     if plain["metrics"].get("request.count") != limited["metrics"].get("request.count"):  # more requests have ended
-        changed = {name: values for name, values in changed.items() if not name.endswith("failed_share")}
+        changed = {name: values for name, values in changed.items() if not name.endswith(("failed_share", "unfinished"))}
     if any(name not in DAMAGE and not name.startswith(REQUEST_COUNTS) or after < before
            for name, (before, after) in changed.items() if name not in WAITING):
         yield f"{limit} changes {changed}"

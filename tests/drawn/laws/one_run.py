@@ -31,8 +31,8 @@ def phases_add_up(case: Case) -> Iterator[str]:
 
 @law()
 def availability_adds_up(case: Case) -> Iterator[str]:
-    """`availability` is 1 less the Raft leader's listed outages as a share of the written duration, and at least 0.
-    The cold start counts only if it lasts the whole time. Outages count up to the duration, as lengthened by waiting for a healthy cluster.
+    """`availability` is 1 less the Raft leader's listed outages as a share of the written duration without the cold start,
+    and at least 0. It is 0 if the cold start lasts the whole time. Outages count up to the duration, as lengthened by waiting for a healthy cluster.
     reports/methods.md: "Waits for a healthy cluster postpone the end of `duration`, but shares and rates divide by the
     written one."
     """
@@ -40,11 +40,13 @@ def availability_adds_up(case: Case) -> Iterator[str]:
     duration = min(parse_ms(case.incident["duration"]), result["simulated_ms"])  # A broken safety rule stops the run.
     require(lists_all_outages(result))
     end = duration + result.get("lengthened_ms", 0)
-    down = min(duration, sum(min(end, row_end_ms(row)) - min(end, row["start_ms"])
-                             for row in result["outages"]
-                             if row["subject"] == "leader" and (row["cause"] != "start" or row_end_ms(row) >= end)))
-    if abs(1 - down / duration - figure(result, "availability")) > 1e-6:  # JSON has six decimals.
-        yield f"availability is {figure(result, 'availability')}, but the outages leave {1 - down / duration:.6f}"
+    lengths = [(row["cause"] == "start", min(end, row_end_ms(row)) - min(end, row["start_ms"]))
+               for row in result["outages"] if row["subject"] == "leader"]
+    warm = duration - sum(length for is_cold, length in lengths if is_cold)
+    down = sum(length for is_cold, length in lengths if not is_cold)
+    wanted = max(0, 1 - down / warm) if warm > 0 else 0
+    if abs(wanted - figure(result, "availability")) > 1e-6:  # JSON has six decimals.
+        yield f"availability is {figure(result, 'availability')}, but the outages leave {wanted:.6f}"
 
 
 @law()
