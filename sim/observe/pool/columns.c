@@ -25,7 +25,7 @@ static bool is_kept(const struct metric *metric, const struct family *family,
            metric_is_measured(metric, scenario);
 }
 
-/* Gives each metric that is kept a column, among those of its kind. */
+/* Assigns a column to each kept metric, in the array for its kind. */
 static void find_columns(struct columns *all)
 {
     struct column *const columns[] = {[METRIC_RUN] = all->run,
