@@ -1,96 +1,21 @@
 #include "sim/config/lookup/lookup.h"
 
-#include <ctype.h>
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "sim/base/json.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/config/lookup/clues.h"
-#include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/embedded.h"
 #include "sim/config/lookup/group_sizes.h"
 #include "sim/config/lookup/members.h"
 #include "sim/config/lookup/typos.h"
+#include "sim/config/lookup/unsimulated.h"
 #include "sim/config/lookup/used_files.h"
 #include "sim/config/lookup/words.h"
-
-enum { UNUSED_SHOWN = 20 };
-
-/* Keys that bring settings from other files. */
-#define INCLUDE_KEYS "EnvironmentFile env_file envFrom flagfile"
-
-/* The state used to decide which occurrences of settings in the file take effect. */
-struct resolver {
-    struct lookup *lookup;
-    struct outline_walk *walk;
-    /* A flag such as etcd's --config-file, which makes the server ignore all other flags and
-     * variables. NULL if the file has no such flag. */
-    const struct occurrence *config_file;
-    /* Maps (container, setting, whether given as a flag or as a variable) to the line number. */
-    struct map lines;
-    struct error *error;
-};
-
-void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why)
-{
-    struct text *text = &lookup->unused;
-    if (++lookup->unused_count > UNUSED_SHOWN) {
-        text_add(text, "%s", lookup->unused_count == UNUSED_SHOWN + 1 ? " and more" : "");
-        return;
-    }
-    text_add(text, "%s%s (%s%s)", text->count ? ", " : "", str_escaped(name),
-             outline_line(&lookup->outline, line), IF(*why, ": %s", str_escaped(why)));
-}
-
-/* ---- which program a setting belongs to, and whether that program reads it ---- */
-
-/* Returns what the prefix of a setting's name refers to. For example, "ETCD_" names the simulated
- * system if that is etcd. */
-static enum name_kind classify_setting_prefix(const struct outline_walk *walk,
-                                              const struct occurrence *occurrence)
-{
-    const struct program *program = walk->program;
-    size_t size = occurrence->prefix;
-    const char *word = occurrence->word;
-    if (!size)
-        return NAME_GENERIC;
-    /* A Raft library such as raft-rs has no `program`: any application may embed it and add its own
-     * prefix. So accept any prefix of a dotted name or of an environment variable. Reject other
-     * prefixes, which make a different setting, such as "min" in min_election_tick. */
-    if (!program)
-        return strchr(word, '.') || is_upper_case(word, strlen(word)) ? NAME_GENERIC : NAME_UNKNOWN;
-    size_t last = size - 1;
-    while (last && word[last - 1] != '.')
-        last--;
-    if (is_among(program->section, word + last, size - 1 - last))
-        return NAME_GENERIC;
-    return classify_deployment_name(walk->programs, program, word, size);
-}
-
-/* Returns a reason, which may be "", if the setting is meant for another program or is only part of
- * a description. Otherwise returns NULL. */
-static const char *why_setting_is_for_other_program(const struct resolver *resolver,
-                                                    const struct occurrence *occurrence)
-{
-    enum name_kind prefix = classify_setting_prefix(resolver->walk, occurrence);
-    const struct config_scope *other = scopes_find_other_software(
-        &resolver->walk->scopes, occurrence->scope, prefix == NAME_OF_SYSTEM);
-    if (other && other->server == NO_SERVER && other->holds_ours)
-        return "applies to a client or tool";
-    if (other)
-        return str("%s %.60s", other->kind == SCOPE_PROSE ? "in" : "belongs to",
-                   other->name ? other->name : "another program");
-    /* An unprefixed key is another program's if a key beside it has the system's prefix. */
-    bool bare = occurrence->form == FORM_KEY && !occurrence->prefix && !occurrence->in_own_file &&
-                resolver->walk->scopes.items[occurrence->scope].has_prefixed;
-    return bare || (prefix != NAME_OF_SYSTEM && prefix != NAME_GENERIC) ? "" : NULL;
-}
 
 /* Marks the sections that directly contain the simulated system's settings. Also marks whether any
  * of those settings is prefixed with the system's name, as etcd_election_timeout is. The marks are
@@ -128,49 +53,6 @@ static void guess_system_containers(const struct resolver *resolver, bool prefix
             container->assumed = true;
     }
     scopes_treat_assumed_as_system(scopes);
-}
-
-/* Returns a reason if the setting is misspelled or in the wrong section, or else NULL. */
-static const char *why_setting_is_misspelled(const struct program *program,
-                                             const struct occurrence *occurrence,
-                                             const struct wanted *wanted)
-{
-    const char *rest = occurrence->word + occurrence->prefix, *name = wanted->name;
-    if (occurrence->in_own_file) {
-        const char *section = section_of(program, wanted);
-        name = wanted->key ? wanted->key : name;
-        /* Go's decoders ignore case; Java's and Rust's do not. */
-        bool any_case = program->syntax == SYNTAX_YAML || program->syntax == SYNTAX_HCL;
-        if ((any_case ? strcasecmp : strcmp)(rest, name) != 0 ||
-            (occurrence->prefix && !is_among(section, occurrence->word, occurrence->prefix - 1)))
-            return str("ignored unless it is spelled %s", name);
-        if (occurrence->misplaced)
-            return *section ? str("ignored outside %s", section) : "ignored below the top level";
-    }
-    if (occurrence->form == FORM_VARIABLE && program->variables &&
-        !(is_among(program->variables, occurrence->word, occurrence->prefix) &&
-          is_upper_case(occurrence->word, occurrence->prefix) && is_variable_of(rest, name))) {
-        struct text right = {0};
-        text_bytes(&right, program->variables, strcspn(program->variables, " "));
-        for (; *name; name++)
-            text_add(&right, "%c", strchr("-.", *name) ? '_' : toupper((unsigned char)*name));
-        return str("ignored unless it is spelled %s", str_take(&right));
-    }
-    return NULL;
-}
-
-/* Returns why this occurrence of a setting has no effect on the simulated system, or NULL. */
-static const char *why_setting_is_ignored(const struct resolver *resolver,
-                                          const struct occurrence *occurrence,
-                                          const struct wanted *wanted)
-{
-    const struct program *program = resolver->lookup->program;
-    const char *reason = why_setting_is_for_other_program(resolver, occurrence);
-    if (reason || !program || occurrence->form == FORM_TEXT)
-        return reason;
-    if (resolver->config_file && !occurrence->in_own_file)
-        return str("ignored because of --%s", program->config_flag);
-    return why_setting_is_misspelled(program, occurrence, wanted);
 }
 
 /* ---- settings that take effect ---- */
@@ -371,258 +253,6 @@ static void mark_ignored_clues(const struct resolver *resolver)
         walk->clues[i].is_ignored = is_cluster_size_key_ignored(resolver, &walk->clues[i]);
 }
 
-/* ---- settings that are not simulated ---- */
-
-static bool is_danger_in_effect(const struct resolver *resolver, const struct danger *danger,
-                                const struct occurrence *occurrence)
-{
-    const struct config_scopes *scopes = &resolver->walk->scopes;
-    if (scopes_is_switched_off(scopes, occurrence->scope) ||
-        danger->of_topics !=
-            (scopes_find_enclosing(scopes, occurrence->scope, SCOPE_TOPIC) != NULL))
-        return false;
-    const struct config_scope *object =
-        scopes_find_enclosing(scopes, occurrence->scope, SCOPE_OBJECT);
-    if (danger->of_pods && scopes->has_server && object && object->server < MAYBE_SERVER)
-        return false;
-    /* An environment variable needs a prefix to stand for a setting of one word, such as "dev". */
-    if (occurrence->form == FORM_KEY && !occurrence->prefix && !strpbrk(danger->name, "-_.") &&
-        !danger->of_pods && has_word(scopes->items[occurrence->scope].name, "env environment"))
-        return false;
-    return danger->of_pods ? !scopes_find_other_software(scopes, occurrence->scope, true)
-                           : !why_setting_is_for_other_program(resolver, occurrence);
-}
-
-/* Returns true if the files have a dangerous setting whose name other software is unlikely to use.
- */
-static bool has_distinctive_danger(const struct resolver *resolver)
-{
-    for (uint32_t k = 0; k < resolver->lookup->danger_count; k++) {
-        const struct danger *danger = resolver->lookup->dangers[k];
-        if (danger->of_pods || danger->is_common_name || !strpbrk(danger->name, "-_."))
-            continue;
-        for (size_t i = 0; i < resolver->walk->occurrence_count; i++) {
-            struct occurrence occurrence = resolver->walk->occurrences[i];
-            if (danger_matches(danger, &occurrence) &&
-                is_danger_in_effect(resolver, danger, &occurrence))
-                return true;
-        }
-    }
-    return false;
-}
-
-/* Records the occurrence and returns true if it is one of the system's dangerous settings. */
-static bool record_danger(const struct resolver *resolver, struct occurrence occurrence)
-{
-    struct lookup *lookup = resolver->lookup;
-    bool has_brokers = system_has_key_of_kind(resolver->walk, CLUE_ROLES);
-    const struct shape_count *servers =
-        &lookup->shape.facts[has_brokers ? SHAPE_BROKERS : SHAPE_VOTERS];
-    bool is_danger = false;
-    for (uint32_t i = 0; i < lookup->danger_count; i++) {
-        struct danger_state *state = &lookup->shape.dangers[i];
-        const struct danger *danger = state->danger;
-        if (!danger_matches(danger, &occurrence) ||
-            !is_danger_in_effect(resolver, danger, &occurrence))
-            continue;
-        if (danger_add_occurrence(state, resolver->walk, &occurrence,
-                                  shape_count_is_known(servers) ? servers->value : 0) &&
-            !*state->place) {
-            snprintf(state->place, sizeof state->place, "%.79s",
-                     outline_line(&lookup->outline, occurrence.line));
-            lookup_add_unused(lookup, occurrence.word, occurrence.line, danger->why);
-            if (danger->loses_data)
-                lookup->shape.lose_disks[SHAPE_VOTERS] = count_with_source(&occurrence, 1);
-        }
-        is_danger = true;
-    }
-    return is_danger;
-}
-
-/* Returns the largest value that any server has for the setting, and stores its line. Returns
- * `value` if the setting is omitted, and NAN if it is not a number. */
-static double largest_value(const struct resolver *resolver, const char *name, double value,
-                            uint32_t *line)
-{
-    const struct danger setting = {.name = name};
-    for (size_t i = 0, found = 0; i < resolver->walk->occurrence_count; i++) {
-        struct occurrence occurrence = resolver->walk->occurrences[i];
-        double number;
-        bool is_time;
-        if (!danger_matches(&setting, &occurrence) ||
-            !is_danger_in_effect(resolver, &setting, &occurrence))
-            continue;
-        if (!occurrence.value || !measure_parse(occurrence.value, &number, &is_time))
-            return NAN;
-        if (!found++ || number > value) {
-            value = number;
-            *line = occurrence.line;
-        }
-    }
-    return value;
-}
-
-/* Refuses an empty number, such as an unset template variable leaves. */
-static bool check_fixed_numbers(const struct resolver *resolver)
-{
-    const struct lookup *lookup = resolver->lookup;
-    for (size_t i = 0; i < resolver->walk->occurrence_count; i++)
-        for (uint32_t k = 0; k < lookup->danger_count; k++) {
-            struct occurrence occurrence = resolver->walk->occurrences[i];
-            const struct danger *row = lookup->dangers[k];
-            if (danger_lacks_number(row, &occurrence) && danger_matches(row, &occurrence) &&
-                is_danger_in_effect(resolver, row, &occurrence) &&
-                !why_setting_is_ignored(resolver, &occurrence, &(struct wanted){.name = row->name}))
-                return refuse(resolver->error, "%s: invalid value for %s: \"\"",
-                              outline_place(&lookup->outline, occurrence.line), row->name);
-        }
-    return true;
-}
-
-static bool check_start_limits(const struct resolver *resolver)
-{
-    const struct lookup *lookup = resolver->lookup;
-    for (uint32_t i = 0, line = 0; i < lookup->danger_count; i++) {
-        const struct danger *row = lookup->dangers[i];
-        for (size_t k = 0; k < countof(row->at_most) && row->at_most[k].name; k++) {
-            const char *other = row->at_most[k].name;
-            double limit = largest_value(resolver, other, row->at_most[k].by_default, &line);
-            double value = largest_value(resolver, row->name,
-                                         (double)strtoull(row->if_unset, NULL, 10), &line);
-            if (value > limit)
-                return refuse(resolver->error,
-                              "%s: %s refuses to start if %s (%.0f) exceeds %s (%.0f)",
-                              outline_place(&lookup->outline, line), lookup->preset, row->name,
-                              value, other, limit);
-        }
-    }
-    return true;
-}
-
-/* Returns true for a key that only identifies an object, or gives a topic's simulated values. */
-static bool is_identity_or_topic_size(const struct config_scopes *scopes,
-                                      const struct occurrence *key)
-{
-    const struct config_scope *scope = &scopes->items[key->scope];
-    if (scopes_find_enclosing(scopes, key->scope, SCOPE_TOPIC) &&
-        is_one_of("name topic replicas replicationFactor replication-factor replication_factor",
-                  key->word))
-        return true;
-    return is_one_of("apiVersion kind", key->word) ||
-           (is_one_of("name", key->word) && is_one_of("metadata", scope->name));
-}
-
-static bool is_source_of_shape(const struct cluster_shape *shape,
-                               const struct occurrence *occurrence)
-{
-    /* A list of members, "n1=http://...", looks like an assignment. */
-    bool is_member = occurrence->form != FORM_KEY && occurrence->form != FORM_FLAG &&
-                     occurrence->value && strstr(occurrence->value, "://");
-    for (size_t part = 0; part < SHAPE_PARTS; part++)
-        if (shape->facts[part].state != SHAPE_AT_LEAST &&
-            shape->facts[part].line == occurrence->line &&
-            (strcmp(shape->facts[part].key, occurrence->word) == 0 || is_member))
-            return true;
-    if (is_role_setting(&shape->roles, occurrence->word, occurrence->value))
-        return true;
-    const struct shape_count *disks = &shape->lose_disks[SHAPE_VOTERS];
-    return disks->value && disks->line == occurrence->line &&
-           strcmp(disks->key, occurrence->word) == 0;
-}
-
-/* Returns a hash of the key's value, or 0 if the value consists of keys that are hashed too. */
-static uint64_t hash_of_own_value(const struct occurrence *occurrence)
-{
-    const char *value = occurrence->value ? occurrence->value : "";
-    if (occurrence->form != FORM_KEY && occurrence->value && strchr("=", *value))
-        return 0; /* may be Base64 with its padding, not an assignment */
-    uint64_t hash = occurrence->items ? 0 : name_hash(value);
-    for (const struct entry *item = occurrence->items; item; item = item->next)
-        if (!item->key && *word_of(item) && !is_flag(word_of(item)) &&
-            !is_assignment(word_of(item)))
-            hash += name_hash(word_of(item));
-    return hash;
-}
-
-/* Returns the key's number, also from ${NAME:-3}, or the length of its list. A map or a string is a
- * list only if its name says so. Ansible's inventory has a line per host, or ranges like n[1:3]. */
-static uint64_t size_of_value(const struct occurrence *key)
-{
-    bool names_servers =
-        has_word(key->word, "brokers controllers controlplane controlplanes hosts ips masters "
-                            "members nodes peers planes servers voters");
-    const char *at = key->value ? key->value : "";
-    char *end;
-    uint64_t size = strtoull(strstr(at, ":-") ? strstr(at, ":-") + 2 : at, &end, 10), host_line = 0;
-    if (!strchr("}", *end))
-        for (size = 0; names_servers && *(at += strspn(at, ", \n")); at += strcspn(at, ", \n"))
-            size++;
-    for (const struct entry *item = key->items; item; item = item->next) {
-        const char *range = item->key ? item->key + strcspn(item->key, "[") : word_of(item->first);
-        uint64_t first = strtoull(range + (*range == '['), &end, 10);
-        if (*end == ':' && (item->key || item->line == host_line))
-            size += strtoull(end + 1, NULL, 10) - first;
-        if (item->line != host_line)
-            size += item->key ? names_servers
-                              : !is_flag(word_of(item)) && !is_assignment(word_of(item));
-        host_line = item->kind == ENTRY_UNPARSED ? item->line : host_line;
-    }
-    return size;
-}
-
-static void tally_key(const struct resolver *resolver, const struct occurrence *key)
-{
-    const struct config_scope *scopes = resolver->walk->scopes.items, *own = &scopes[key->scope];
-    struct key_tally tally = {.key = (uint32_t)name_hash(key->word), .count = 1};
-    tally.number = (uint16_t)min_u64(size_of_value(key), UINT16_MAX);
-    tally.value = (uint32_t)name_hash(key->value ? key->value : "") + tally.number;
-    tally.section = tally.number && own->name ? (uint32_t)name_hash(own->name) : 0;
-    for (uint32_t at = key->scope; at; at = scopes[at].parent)
-        tally.depth++;
-    if (own->kind != SCOPE_PROSE &&
-        (!resolver->lookup->shape.groups.count || may_count_servers(resolver->walk, key)))
-        shape_tally(&resolver->lookup->shape, tally);
-}
-
-/* A value of "=" may be the padding of Base64. */
-static enum key_naming naming_of(const struct outline_walk *walk, const struct occurrence *key)
-{
-    for (size_t i = 0; i < walk->shape_key_count; i++)
-        if (strcmp(key->word, walk->shape_keys[i]->name) == 0)
-            return NAMED_ALWAYS;
-    bool has_value = key->items || (key->value && !strchr("=", *key->value));
-    return has_value && !key->may_be_value ? NAMED_IF_BOTH : NAMED_NEVER;
-}
-
-/* Records the keys that raftsim does not simulate, for comparing two files. Dangerous values, typos
- * and references to other files also go into lookup->unused, for display. */
-static void record_unsimulated_settings(const struct resolver *resolver)
-{
-    struct lookup *lookup = resolver->lookup;
-    const struct outline_walk *walk = resolver->walk;
-    struct map seen = {0};
-    for (size_t i = 0; i < walk->occurrence_count; i++) {
-        const struct occurrence *occurrence = &walk->occurrences[i];
-        if (is_source_of_shape(&lookup->shape, occurrence) ||
-            record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX)
-            continue;
-        tally_key(resolver, occurrence);
-        uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
-        if (value && !occurrence->in_value && !is_source_of_version(&lookup->images, occurrence) &&
-            !is_identity_or_topic_size(&walk->scopes, occurrence))
-            shape_add_other_key(&lookup->shape, occurrence->word, naming_of(walk, occurrence),
-                                value);
-        bool is_typo = find_misspelled_setting(walk, occurrence->word) != NULL;
-        if ((is_typo || is_one_of(INCLUDE_KEYS, occurrence->word)) &&
-            !scopes_find_other_software(&walk->scopes, occurrence->scope, false) &&
-            *map_put(&seen, key, 0, i) == i) {
-            lookup_add_unused(lookup, occurrence->word, occurrence->line, "");
-            lookup->has_typo |= is_typo;
-        }
-    }
-    map_close(&seen);
-}
-
 /* ---- all files together ---- */
 
 /* Replaces the line number in the outline with a file and a line in it. */
@@ -641,6 +271,7 @@ static void locate_counts(const struct outline *outline, struct cluster_shape *s
         locate_count(outline, &shape->facts[part]);
     locate_count(outline, &shape->groups.smallest);
     locate_count(outline, &shape->groups.servers);
+    locate_count(outline, &shape->groups.unknown);
     locate_count(outline, &shape->roles.source);
     locate_count(outline, &shape->roles.unread);
     for (size_t role = 0; role < SHAPE_ROLES; role++) {

@@ -17,6 +17,8 @@ enum shape_part {
     SHAPE_PARTS
 };
 
+extern const char *const shape_part_names[SHAPE_PARTS];
+
 enum shape_state {
     SHAPE_NOT_STATED,
     SHAPE_STATED,
@@ -96,10 +98,13 @@ struct named_group {
 struct shape_groups {
     struct shape_count smallest; /* has no state unless a size is known */
     struct shape_count servers;  /* set only if `smallest` is */
-    char name[120];              /* of the smallest, escaped; empty for a setting of all groups */
-    uint32_t count;              /* the sizes that the files state */
-    uint32_t by_default;         /* the size that the system uses if none is set, or 0 */
-    uint32_t given_servers;      /* by --nodes or the scenario, or 0 */
+    /* Has a state if a group's size is unknown, and then says why. Only the system's own key for
+     * the size settles it, not --nodes. Its `line` is 0 if the files say nothing. */
+    struct shape_count unknown;
+    char name[120];         /* of the smallest, escaped; empty for a setting of all groups */
+    uint32_t count;         /* the sizes that the files state */
+    uint32_t by_default;    /* the size that the system uses if none is set, or 0 */
+    uint32_t given_servers; /* by --nodes or the scenario, or 0 */
     uint32_t named_count;
     struct named_group named[NAMED_GROUPS_MAX];
 };
@@ -203,6 +208,7 @@ struct cluster_shape {
     struct shape_count together[SHAPE_ROLES];   /* how many pods can go down at once */
     struct shape_groups groups;
     struct voter_roles roles;
+    struct shape_count acks; /* of a producer; it is unreadable if any producer's is */
     struct shape_topic topics[SHAPE_TOPICS_MAX];
     struct topic_name topic_names[TOPIC_NAMES_MAX];
     struct key_tally tallies[TALLIES_MAX];
@@ -237,6 +243,8 @@ static inline uint64_t shape_voters_among(const struct cluster_shape *shape, uin
     return shape->groups.smallest.state ? min_u64(shape->groups.smallest.value, servers) : servers;
 }
 
+/* Returns words such as "3", "at least 2" or "unknown". */
+const char *describe_stated_value(size_t part, const struct shape_count *count);
 /* Appends the numbers of voters, brokers, zones and replicas with their sources, as in "; 3 voters
  * (initial-cluster, line 4)". Leaves out min.insync.replicas and offsets.topic.replication.factor,
  * because they are listed as settings. */
