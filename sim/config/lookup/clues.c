@@ -379,21 +379,26 @@ static struct shape_count derive_zone_count(const struct evidence *evidence,
     return zones;
 }
 
-/* Returns the first line below `after` that has the word or sign outside a comment, or 0. */
+/* Returns the first line below `after` that has this text outside a comment, or 0. */
 static uint32_t find_line_with(const struct outline *outline, const char *wanted, uint32_t after)
 {
     for (size_t i = 0; i < outline->source_count; i++) {
         uint32_t line = outline->sources[i].lines_before + 1;
-        char before = '\n';
-        for (const char *at = outline->sources[i].text; *at; before = *at++, line += before == '\n')
-            if ((*at == '#' && strchr(" \t\n{", before)) ||
-                (before == '\n' && at[strspn(at, " \t")] == '!'))
+        for (const char *at = outline->sources[i].text; *at; line += *at++ == '\n')
+            if (starts_with(at, "{#")) /* a comment of Jinja */
                 at += strcspn(at, "\n") - 1;
-            else if (line > after && starts_with(at, wanted) &&
-                     !(isalpha((unsigned char)before) && isalpha((unsigned char)*at)))
+            else if (line > after && starts_with(at, wanted))
                 return line;
     }
     return 0;
+}
+
+static bool has_key(const struct outline_walk *walk, const char *keys)
+{
+    for (size_t i = 0; i < walk->occurrence_count; i++)
+        if (is_one_of(keys, walk->occurrences[i].word))
+            return true;
+    return false;
 }
 
 /* Returns true if the file holds all settings of its servers. That is true of the system's own
@@ -401,7 +406,6 @@ static uint32_t find_line_with(const struct outline *outline, const char *wanted
  * containers by variables and refers to no other source. */
 static bool is_whole_config(const struct outline_walk *walk)
 {
-    static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
     if (find_line_with(walk->outline, "{{", 0))
         return false;
     for (size_t i = 0; walk->program && i < walk->layers.count; i++) {
@@ -413,10 +417,10 @@ static bool is_whole_config(const struct outline_walk *walk)
             return true;
     }
     if (walk->any_own_file)
-        return walk->scopes.items->has_our_program && !find_line_with(walk->outline, "envFrom", 0);
-    for (size_t i = 0; i < countof(references); i++)
-        if (find_line_with(walk->outline, references[i], 0))
-            return false;
+        return walk->scopes.items->has_our_program && !has_key(walk, "envFrom");
+    if (has_key(walk, "env_file envFrom extends") ||
+        find_line_with(walk->outline, ".properties", 0))
+        return false;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
         if (clue->key->kind == CLUE_ROLES && clue->occurrence.form == FORM_VARIABLE &&
@@ -561,7 +565,9 @@ static const struct entry *chart_mode_without_raft(const struct entry *values, c
         return entry_member(storage, "raft") ? NULL : text;
     if (!is_ha && entry_member(config, "listener")) /* replaces the chart's, and has no storage */
         return text;
-    return is_ha && !is_raft && (config || !strstr(word_of(text), "raft")) ? mode : NULL;
+    return is_ha && !is_raft && (config || !strstr(without_comments(NULL, word_of(text)), "raft"))
+               ? mode
+               : NULL;
 }
 
 /* Returns the first service if mark_servers_without_jetstream has left no server, or NULL. */
@@ -586,7 +592,7 @@ bool check_servers_use_raft(const struct outline_walk *walk, bool has_defaults_m
     if (service)
         return refuse(error, "%s: no service turns on JetStream, so NATS does not use Raft",
                       outline_place(walk->outline, service->line));
-    bool has_default_mode = !walk->scopes.has_server && !find_line_with(walk->outline, "raft", 0) &&
+    bool has_default_mode = !walk->scopes.has_server && !has_key(walk, "raft") &&
                             (has_defaults_mark || rate_file_relevance(walk) >= FILE_PLAUSIBLE);
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct shape_key *key = walk->clues[i].key;

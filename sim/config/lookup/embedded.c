@@ -24,7 +24,8 @@ static bool holds_configuration(const struct outline_walk *walk, const struct en
     /* Any name will do for a file in ClickHouse's config.d, so the content decides. */
     if (syntax == SYNTAX_XML)
         return (!program || !program->syntax || program->syntax == SYNTAX_XML) &&
-               strstr(word_of(member), "</") && names_known_key(walk, word_of(member));
+               strstr(word_of(member), "</") &&
+               names_known_key(walk, without_comments(NULL, word_of(member)));
     if (!program || (program->syntax != SYNTAX_HCL && program->syntax != SYNTAX_TOML))
         return false;
     if (syntax != program->syntax && !(syntax == SYNTAX_JSON && program->syntax == SYNTAX_HCL))

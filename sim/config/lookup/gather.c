@@ -127,7 +127,7 @@ static bool may_be_servers_file(const struct lookup *lookup, const struct source
     /* Whatever its ending, a script or a file with a merge conflict may have been meant to parse.
      */
     bool is_broken = has_ending(file->path, "sh bash nomad") ||
-                     starts_with(file->text, "#!/bin/") || starts_with(file->text, "<<<<<<< ") ||
+                     starts_with(file->written, "#!/bin/") || starts_with(file->text, "<<<<<<< ") ||
                      strstr(file->text, "\n<<<<<<< ");
     bool is_config = is_broken || has_ending(file->path, CONFIG_ENDINGS);
     if (mentions_system(lookup, file->text, is_config) ||
@@ -235,6 +235,7 @@ static void add_file(struct gathered_files *files, struct source_file file)
     file.path = keep_copy(files, file.path);
     file.name = file.path + name;
     file.text = keep_copy(files, file.text);
+    file.written = keep_copy(files, file.written);
     files->items = make_room(files->items, &files->room, files->count + 1, sizeof file);
     files->items[files->count++] = file;
 }
@@ -267,7 +268,7 @@ static void skip_file(struct gathered_files *files, const struct source_file *fi
     files->skipped = make_room(files->skipped, &files->skipped_room, files->skipped_count + 1,
                                sizeof *files->skipped);
     files->skipped[files->skipped_count++] =
-        (struct skipped_file){keep_copy(files, file->name), name_hash(file->text), facts};
+        (struct skipped_file){keep_copy(files, file->name), name_hash(file->written), facts};
 }
 
 static void add_or_skip_file(struct gathered_files *files, const struct lookup *lookup,
@@ -304,7 +305,8 @@ static bool add_file_if_relevant(struct gathered_files *files, const struct look
     if (!is_text && !text.count && has_ending(file.path, CONFIG_ENDINGS))
         /* A file that is too large to parse can still be searched for the system's names. */
         input_read(file.path, SEARCHED_MAX, &text, &ignored);
-    file.text = text_of(&text);
+    file.written = text_of(&text);
+    file.text = without_comments(unpacked, file.written);
     if (is_text && add_client_file(files, lookup, file)) {
         text_close(&text);
         return true;
@@ -342,13 +344,12 @@ static bool add_hidden_env_files(struct gathered_files *files, const struct look
     return true;
 }
 
-/* Returns true if a YAML text has this file name outside its comments. */
-static bool has_uncommented_name(const char *text, const char *name)
+static bool has_file_name(const char *text, const char *name)
 {
     while (*text) {
         if (starts_with(text, name) && !name_size(text + strlen(name)))
             return true;
-        text += *text == '#' ? strcspn(text, "\n") : max_u64(name_size(text), 1);
+        text += max_u64(name_size(text), 1);
     }
     return false;
 }
@@ -366,11 +367,10 @@ static bool is_unlisted(const struct source_file *file, const struct paths *path
         struct error ignored;
         if (is_kustomization(path) && input_read(path, FILE_MAX, &text, &ignored)) {
             size_t folder = (size_t)(path_basename(path) - path);
-            is_listed = has_uncommented_name(text_of(&text), name);
-            has_list |=
-                strncmp(path, file->path, folder) == 0 && file->path + folder == name &&
-                (starts_with(text_of(&text), "resources:") ||
-                 strstr(text_of(&text), "\nresources:") || strstr(text_of(&text), "\nbases:"));
+            const char *lines = str("\n%s", without_comments(path, text_of(&text)));
+            is_listed = has_file_name(lines, name);
+            has_list |= strncmp(path, file->path, folder) == 0 && file->path + folder == name &&
+                        (strstr(lines, "\nresources:") || strstr(lines, "\nbases:"));
         }
         text_close(&text);
     }
@@ -431,7 +431,8 @@ bool gather_files(struct gathered_files *files, const struct lookup *lookup, con
         return gather_folder(files, lookup, path, error);
     struct text text = {0};
     bool ok = input_read(path, FILE_MAX, &text, error);
-    struct source_file file = {path, path, text_of(&text), .rank = files->count};
+    struct source_file file = {path, path, without_comments(path, text_of(&text)),
+                               .rank = files->count, .written = text_of(&text)};
     if (ok && !add_client_file(files, lookup, file))
         add_file(files, file);
     /* Beside a client's file, messages must name even the only file of the servers. */

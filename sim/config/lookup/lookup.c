@@ -81,6 +81,11 @@ static bool check_setting_is_usable(const struct resolver *resolver,
         return refuse(resolver->error,
                       "%s: the value of %s depends on a template; use the rendered file", place,
                       name);
+    if (occurrence->is_quoted && occurrence->in_own_file && lookup->program->syntax == SYNTAX_YAML)
+        return refuse(resolver->error,
+                      "%s: %s refuses to start if the value of %s is in quotes; remove them",
+                      outline_place_of_word(&lookup->outline, line, occurrence->word, 0),
+                      lookup->preset, name);
     if (occurrence->form == FORM_FLAG && lookup->program && lookup->program->exact_flags &&
         strcmp(occurrence->word, name) != 0)
         return refuse(resolver->error, "%s: %s has no flag --%.60s; did you mean --%s?", place,
@@ -407,7 +412,7 @@ bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size
     outline_open(&lookup->outline, files, count);
     lookup->shape.reader = hash_of_known_keys(lookup);
     for (size_t i = 0; i < count; i++) {
-        lookup->shape.digest = lookup->shape.digest * 31 + name_hash(files[i].text);
+        lookup->shape.digest = lookup->shape.digest * 31 + name_hash(files[i].written);
         if (!lookup->defaults_line)
             lookup->defaults_line =
                 find_defaults_mark(excerpt_of_source(&lookup->outline, &files[i]));

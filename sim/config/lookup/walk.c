@@ -165,6 +165,9 @@ static bool record_and_check_wanted(struct outline_walk *walk, struct occurrence
             trimmed = excerpt_trimmed(walk->outline, *value, 0, value->size);
         occurrence.value = trimmed.text;
         occurrence.line = (uint32_t)max_u64(occurrence.line, trimmed.size ? trimmed.lines[0] : 0);
+        for (size_t i = 0; i < trimmed.size && !walk->outline->conditional[occurrence.line]; i++)
+            if (walk->outline->conditional[trimmed.lines[i]])
+                occurrence.line = trimmed.lines[i];
     }
     add_clue_if_cluster_size_key(walk, occurrence, context);
     occurrence.in_value =
@@ -514,6 +517,7 @@ static void visit_member(struct outline_walk *walk, const struct entry *member,
                                         .line = member->line,
                                         .may_be_value = strspn(key, "-") == 1,
                                         .items = member->first,
+                                        .is_quoted = member->is_quoted,
                                         .in_own_file = map->own_file,
                                         .misplaced =
                                             map->own_file && is_in_wrong_section(walk, key, map)};
@@ -781,6 +785,8 @@ static void parse_string_for_settings(struct outline_walk *walk, struct excerpt 
         visit_word(walk, &(struct entry){.kind = ENTRY_TEXT, .value = text}, "", outer);
         return;
     }
+    if (context.key && ends_with(context.key, ".sql"))
+        parse.source = excerpt_without_comments(walk->outline, context.key, text);
     enum syntax syntax = syntax_of(context.key, text.text);
     const char *first = text.text + strspn(text.text, " \t\n");
     bool one_line = !strchr(text.text, '\n');
@@ -792,7 +798,8 @@ static void parse_string_for_settings(struct outline_walk *walk, struct excerpt 
         for (const struct entry *part = parse.documents->first; part; part = part->next)
             visit_document(walk, part, syntax, &context);
     else
-        search_text_for_settings(walk, text, outer);
+        search_text_for_settings(walk, excerpt_without_comments(walk->outline, context.key, text),
+                                 outer);
 }
 
 bool walk_file(struct outline_walk *walk)

@@ -45,7 +45,8 @@ struct occurrence {
     const char *value;         /* NULL if no value was read */
     const struct entry *items; /* the first item, if the value is a list or a map */
     uint32_t line, scope;
-    bool in_own_file;  /* in a configuration file that the system reads itself */
+    bool in_own_file; /* in a configuration file that the system reads itself */
+    bool is_quoted;
     bool misplaced;    /* in that file, but in the wrong section */
     bool in_value;     /* found inside another key's value, so it may be part of a secret */
     bool may_be_value; /* as in "-pPASSWORD" or "-p PASS=WORD", so it is never printed */

@@ -35,6 +35,7 @@ static void add_json_to_outline(const struct converter *converter, const cJSON *
         struct shown shown = json_shown(value);
         const char *text = value->valuestring ? value->valuestring : shown.text;
         entry = outline_add_text(outline, parent, excerpt_at_line(outline, text, line));
+        entry->is_quoted = cJSON_IsString(value);
     }
     if (value->string) {
         entry->line = converter->lines[mark->key.line];

@@ -39,6 +39,7 @@ void outline_open(struct outline *outline, struct source_file *sources, size_t c
     uint32_t lines = 0;
     for (size_t i = 0; i < count; i++) {
         sources[i].lines_before = lines++;
+        sources[i].written = sources[i].written ? sources[i].written : sources[i].text;
         for (const char *at = sources[i].text; *at; at++)
             lines += *at == '\n';
     }
@@ -68,7 +69,7 @@ const char *outline_place(const struct outline *outline, uint32_t line)
 const char *outline_text_from(const struct outline *outline, uint32_t line)
 {
     const struct source_file *source = outline_source(outline, line);
-    const char *text = source->text;
+    const char *text = source->written;
     for (uint32_t at = source->lines_before + 1; at < line && *text; text++)
         at += *text == '\n';
     return text;
@@ -179,7 +180,7 @@ struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *out
 
 struct excerpt excerpt_of_source(struct outline *outline, const struct source_file *source)
 {
-    const char *text = source->text;
+    const char *text = source->written ? source->written : source->text;
     size_t size = strlen(text);
     uint32_t *lines = outline_allocate(outline, size + 1, sizeof *lines);
     lines[0] = source->lines_before + 1;

@@ -33,6 +33,7 @@ enum entry_kind {
 /* Several entries may share their children, as YAML's aliases do. */
 struct entry {
     enum entry_kind kind;
+    bool is_quoted;  /* in YAML or JSON, a string even if it has only digits */
     uint32_t line;   /* the line of the key, if there is one */
     const char *key; /* NULL unless the entry is a member of a map */
     struct excerpt value;
@@ -44,10 +45,11 @@ struct entry {
 struct source_file {
     const char *path;
     const char *name; /* the end of `path`: the part below the folder that the user gave */
-    const char *text;
-    size_t rank;     /* a file overrides files of lower rank */
-    uint64_t folder; /* a hash of the subfolder in `name`, or 0 */
+    const char *text; /* without comments, if `written` is set */
+    size_t rank;      /* a file overrides files of lower rank */
+    uint64_t folder;  /* a hash of the subfolder in `name`, or 0 */
     uint32_t lines_before;
+    const char *written; /* the text with its comments, which only the parsers read */
 };
 
 /* Owns the entries and strings of a cluster's files. */
@@ -58,7 +60,7 @@ struct outline {
     void **blocks;
     size_t block_count, block_room, entry_count;
     /* For each line number, true if the line is inside a block such as {{ if }} or {{ range }} of a
-     * Helm or Jinja template, and so may not take effect. */
+     * template, and so may not take effect. */
     bool *conditional;
 };
 

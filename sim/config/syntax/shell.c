@@ -155,7 +155,8 @@ bool parse_shell(const struct parse *parse)
             shell.command = shell.delimiter = NULL;
         } else if (first == '\\' && text[shell.at + 1] == '\n') {
             shell.at += 2;
-        } else if (first == '#' || (first == ';' && fresh)) { /* systemd comments use ';' */
+        } else if (first == '#' || (first == ';' && fresh) || /* systemd's and SQL's too */
+                   (!shell.command && strncmp(text + shell.at, "-- ", 3) == 0)) {
             shell.at += strcspn(text + shell.at, "\n");
         } else if (strchr(OPERATORS, first)) {
             read_operator(&shell);

@@ -5,8 +5,6 @@
 #include "sim/base/paths.h"
 #include "sim/config/syntax/check.h"
 
-#define TEMPLATE_ENDINGS "ctmpl epp erb gotmpl in j2 jinja jinja2 template tftpl tmpl tpl"
-
 static const char *ending_of(const char *name)
 {
     const char *dot = strrchr(path_basename(name), '.');
@@ -24,7 +22,7 @@ static const char *next_line(const char *line)
 bool check_conflict_markers(const struct parse *parse)
 {
     enum { MARKER_SIZE = 7 };
-    const char *text = parse->source.text, *before = text;
+    const char *text = without_comments(NULL, parse->source.text), *before = text;
     for (const char *line = text; *line; before = line, line = next_line(line)) {
         if (!is_any_of("<|=>", *line) || strspn(line, (char[]){*line, '\0'}) != MARKER_SIZE)
             continue;
@@ -36,33 +34,6 @@ bool check_conflict_markers(const struct parse *parse)
                                  "this is a merge conflict marker; resolve the conflict");
     }
     return true;
-}
-
-/* ---- templates ---- */
-
-/* Returns true if a tool must replace a part of the line before a server reads it. HashiCorp's
- * servers evaluate {{ GetPrivateIP }} themselves, and so does Docker with --format. */
-static bool has_template_action(const char *line)
-{
-    bool has_format = false;
-    for (const char *at = line; !strchr("\n", *at); at++) {
-        has_format |= starts_with(at, "--format") || starts_with(at, " inspect ");
-        if (starts_with(at, "{{") && !has_format &&
-            !starts_with(at + 2 + strspn(at + 2, "- "), "Get"))
-            return true;
-        if (starts_with(at, "{%") || starts_with(at, "<%") || starts_with(at, "%{ ") ||
-            starts_with(at, "%{~") || (starts_with(at, "{#") && (at == line || at[-1] != '$')))
-            return true;
-    }
-    return false;
-}
-
-bool is_template(const char *name, const char *text)
-{
-    for (const char *line = text; *line; line = next_line(line))
-        if (line[strspn(line, " \t")] != '#' && has_template_action(line))
-            return true;
-    return is_one_of(TEMPLATE_ENDINGS, ending_of(name));
 }
 
 /* ---- languages that resemble each other ---- */
@@ -81,7 +52,7 @@ static bool has_top_level(const char *text, const char *words, const char *signs
 
 static bool check_blocks(const struct parse *parse, const char *name, struct server_formats server)
 {
-    const char *text = parse->source.text, *ending = ending_of(name);
+    const char *text = without_comments(name, parse->source.text), *ending = ending_of(name);
     if (is_one_of("js tf tfvars ini", ending))
         return true;
     if (has_top_level(text, "job", "\"") && strstr(text, "task"))
@@ -125,8 +96,8 @@ static bool is_script(const char *name, const char *text)
     }
     if (*ending_of(name))
         return is_one_of("sh bash", ending_of(name));
-    while (is_any_of("#\n", *text))
-        text = next_line(text);
+    text = without_comments(name, text);
+    text += strspn(text, " \n");
     const char *flag = strstr(text, " -");
     return (islower((unsigned char)*text) || is_any_of("./", *text)) && flag &&
            flag < next_line(text) && !memchr(text, '=', (size_t)(flag - text));
@@ -144,7 +115,7 @@ bool syntax_check(const struct parse *parse, const char *name, enum syntax synta
     case SYNTAX_HCL:
         return check_blocks(parse, name, server);
     case SYNTAX_TOML:
-        return !is_toml(name, text, server) || check_toml(parse);
+        return !is_toml(name, without_comments(name, text), server) || check_toml(parse);
     case SYNTAX_SHELL:
         return !is_script(name, text) || check_shell(parse);
     case SYNTAX_YAML: /* The parsers of these two are strict themselves. */

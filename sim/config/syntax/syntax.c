@@ -12,7 +12,7 @@ static const struct {
     [SYNTAX_YAML] = {"yaml yml", parse_yaml},
     [SYNTAX_JSON] = {"json", parse_json},
     [SYNTAX_PROPERTIES] = {"properties", parse_properties},
-    [SYNTAX_SHELL] = {"sh bash env", parse_shell},
+    [SYNTAX_SHELL] = {"sh bash env sql", parse_shell},
     [SYNTAX_UNIT] = {"service container", parse_unit},
     [SYNTAX_HCL] = {"hcl tf tfvars nomad js", parse_hcl},
     [SYNTAX_TOML] = {"toml", parse_toml},
@@ -126,12 +126,13 @@ enum syntax syntax_of(const char *name, const char *text)
     for (enum syntax syntax = SYNTAX_YAML; dot && syntax < countof(syntaxes); syntax++)
         if (is_one_of(syntaxes[syntax].endings, dot + 1))
             return syntax;
+    const char *code = without_comments(name, text);
     /* NATS's .conf files have "key: value" lines, as YAML does, but blocks in braces. */
-    if (dot && is_one_of("conf", dot + 1) && strstr(text, "\n}") &&
+    if (dot && is_one_of("conf", dot + 1) && strstr(code, "\n}") &&
         syntax_of(NULL, text) == SYNTAX_YAML)
         return SYNTAX_HCL;
     /* The output of `kafka-topics --describe` resembles YAML, but is lines of words. */
-    const char *first = text + strspn(text, " \t\n");
+    const char *first = code + strspn(code, " \t\n");
     if (starts_with(first, "Topic:") && strstr(first, "PartitionCount:"))
         return SYNTAX_SHELL;
     enum syntax syntax = SYNTAX_UNKNOWN, likely = SYNTAX_UNKNOWN;
@@ -214,6 +215,8 @@ enum syntax syntax_parse_file(struct parse *parse, struct server_formats server)
     struct entry *actions = outline_add(parse->outline, NULL, ENTRY_LIST, 1);
     parse->documents = actions;
     bool has_actions = strip_template(parse);
+    if (ends_with(name, ".sql")) /* The shell's parser splits it into words. */
+        parse->source = excerpt_without_comments(parse->outline, name, parse->source);
     enum syntax syntax = syntax_of(name, parse->source.text);
     if (syntax == SYNTAX_HCL && server.syntax == SYNTAX_HCL && ends_with(name, ".hcl"))
         server.json = JSON_BY_HCL; /* Consul gives such a file to HCL too. */

@@ -7,6 +7,7 @@
 #ifndef SIM_CONFIG_SYNTAX_SYNTAX_H
 #define SIM_CONFIG_SYNTAX_SYNTAX_H
 
+#include "sim/config/syntax/comments.h"
 #include "sim/config/syntax/outline.h"
 
 enum syntax {
@@ -88,7 +89,7 @@ void split_words(struct outline *outline, struct excerpt line, struct entry *lis
 /* Returns the here-document that begins after the newline at *at, and moves *at to the end of its
  * closing line. */
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter);
-/* Removes Go or Jinja template directives, such as {{ .. }}, from parse->source, and marks the
+/* Removes template directives, such as {{ .. }}, from parse->source, and marks the
  * lines inside branches as conditional. Returns false if there are no directives. */
 bool strip_template(struct parse *parse);
 

@@ -1,39 +1,113 @@
-/* Strips Go (Helm) and Jinja (Ansible) templates without evaluating them. Comments and control
- * actions are dropped, and an expression becomes one word. Lines in a branch are marked, since only
- * the rendered file shows whether they take effect. */
+/* Strips the templates of Go (Helm), Jinja (Ansible), Terraform and ERB without evaluating them.
+ * Their comments and control actions are dropped, and an expression becomes one word. Lines in a
+ * branch or loop are marked, since only the rendered file shows how often they take effect. */
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/config/syntax/syntax.h"
+
+#define TEMPLATE_ENDINGS "ctmpl epp erb gotmpl in j2 jinja jinja2 template tftpl tmpl tpl"
+
+static const struct {
+    const char *open, *close;
+} delimiters[] = {{"{{", "}}"}, {"{%", "%}"}, {"{#", "#}"}, {"<%", "%>"}, {"%{", "}"}};
+
+enum action { ACTION_EXPRESSION, ACTION_COMMENT, ACTION_IF, ACTION_LOOP, ACTION_ELSE, ACTION_END };
+
+/* `at` is the opening delimiter, and `end` is after the closing one. */
+static enum action classify_action(const char *at, const char *end)
+{
+    const char *word = at + 2 + strspn(at + 2, "-+~ \t\n"), *last = end - 1;
+    size_t size = strspn(word, "abcdefghijklmnopqrstuvwxyz_");
+    while (last > word && strchr("%>- ", *last))
+        last--;
+    if (at[1] == '#' || starts_with(at, "<%#") || starts_with(word, "/*"))
+        return ACTION_COMMENT;
+    if (is_among("if unless case with define block macro", word, size))
+        return ACTION_IF;
+    if (is_among("else elif elsif when", word, size) ||
+        (*at == '<' && *word == '}' && *last == '{'))
+        return ACTION_ELSE;
+    if (is_among("end endif endwith endfor endblock endmacro", word, size) ||
+        (*at == '<' && *word == '}'))
+        return ACTION_END;
+    bool opens_ruby_block = *at == '<' && (strchr("|{", *last) || starts_with(last - 2, " do"));
+    return opens_ruby_block || is_among("range for while", word, size) ? ACTION_LOOP
+                                                                       : ACTION_EXPRESSION;
+}
+
+bool is_template(const char *name, const char *text)
+{
+    const char *code = without_comments(name, text), *dot = strrchr(path_basename(name), '.');
+    bool has_format = false;
+    for (const char *at = code; *at; at++) {
+        has_format = *at != '\n' &&
+                     (has_format || starts_with(at, "--format") || starts_with(at, " inspect "));
+        /* HashiCorp's servers evaluate {{ GetPrivateIP }}, and Docker evaluates --format. */
+        if (starts_with(at, "{{") && !has_format &&
+            !starts_with(at + 2 + strspn(at + 2, "- "), "Get"))
+            return true;
+        if (starts_with(at, "{%") || starts_with(at, "<%") || starts_with(at, "%{ ") ||
+            starts_with(at, "%{~") || (starts_with(at, "{#") && (at == code || at[-1] != '$')))
+            return true;
+    }
+    return dot && is_one_of(TEMPLATE_ENDINGS, dot + 1);
+}
 
 struct stripper {
     const struct parse *parse;
     struct excerpt_builder text; /* the text without the actions */
-    bool *conditional;
-    uint32_t depth; /* the number of open branches */
+    const char *code;            /* the source without its comments */
+    const char *searched;        /* the source or `code`: actions begin in this text */
+    uint32_t depth;              /* the number of open branches */
     /* How many of the open branches wrap the whole file, like Helm's "if enabled": 0 or 1. Only
      * lines at a greater `depth` are marked as conditional. */
     uint32_t wrapper_depth;
-    size_t ends[3]; /* search positions for the next "}}", "%}" and "#}" */
+    size_t ends[countof(delimiters)]; /* search positions for the next closing delimiters */
     bool any_text, line_has_text;
 };
 
-/* Returns the end of the template action ({{ }}, {% %} or {# #}) that begins at `at`, or 0 if none
- * begins there. Only an action at the start of a line may span lines, so that braces in a comment
- * cannot hide what follows. */
+/* Returns the end of the template action that begins at `at`, or 0 if none begins there. Only an
+ * action at the start of a line may span lines, so that braces in a string cannot hide what
+ * follows. */
 static size_t template_action_end(struct stripper *stripper, size_t at)
 {
-    static const char opening[] = "{%#", closing[] = "}%#";
     struct excerpt source = stripper->parse->source;
     const char *text = source.text;
-    const char *second = text[at] == '{' && text[at + 1] ? strchr(opening, text[at + 1]) : NULL;
-    if (!second || (at && text[at - 1] == '$'))
+    size_t kind = 0;
+    while (kind < countof(delimiters) &&
+           !starts_with(stripper->searched + at, delimiters[kind].open))
+        kind++;
+    if (kind == countof(delimiters) || (at && text[at - 1] == '$'))
         return 0;
-    size_t kind = (size_t)(second - opening), *end = &stripper->ends[kind];
-    *end = max_u64(*end, at + 2);
-    while (text[*end] && (text[*end] != closing[kind] || text[*end + 1] != '}'))
-        ++*end;
-    bool spans = source.lines[*end] != source.lines[at];
-    return text[*end] && !(spans && stripper->line_has_text) ? *end + 2 : 0;
+    size_t *close = &stripper->ends[kind];
+    *close = max_u64(*close, at + 2);
+    while (text[*close] && !starts_with(text + *close, delimiters[kind].close))
+        ++*close;
+    if (!text[*close] || (source.lines[*close] != source.lines[at] && stripper->line_has_text))
+        return 0;
+    size_t end = *close + strlen(delimiters[kind].close);
+    /* Terraform's expressions have a dollar sign: this is a format of curl or Hiera. */
+    return text[at] == '%' && classify_action(text + at, text + end) == ACTION_EXPRESSION ? 0 : end;
+}
+
+/* Returns true if the file is a template without its comments, and each block has its end if the
+ * actions in comments count too. The tool that renders such a file knows nothing of its comments.
+ */
+static bool has_actions_in_comments(struct stripper stripper)
+{
+    const char *name = stripper.parse->outline->file, *text = stripper.parse->source.text;
+    bool is_real = strstr(name, "templates/") || is_template(name, text);
+    int depth = 0;
+    stripper.searched = text;
+    for (size_t at = 0, end; is_real && text[at] && depth >= 0; at = end ? end : at + 1) {
+        end = template_action_end(&stripper, at);
+        enum action action = end ? classify_action(text + at, text + end) : ACTION_COMMENT;
+        depth += (action == ACTION_IF || action == ACTION_LOOP) - (action == ACTION_END);
+        stripper.line_has_text =
+            text[at] != '\n' && (stripper.line_has_text || !(end || strchr(" \t", text[at])));
+    }
+    return is_real && !depth;
 }
 
 /* Replaces an expression such as {{ .Values.x }} with one word that begins with
@@ -46,6 +120,7 @@ static void replace_template_expression(struct stripper *stripper, size_t begin,
         strchr("\n", source.text[end + strspn(source.text + end, " ")])) {
         outline_add_unparsed(parse->outline, parse->documents,
                              excerpt_trimmed(parse->outline, source, begin, end));
+        parse->outline->conditional[source.lines[begin]] = true;
         return;
     }
     for (const char *mark = TEMPLATE_EXPRESSION; *mark; mark++)
@@ -59,36 +134,26 @@ static void replace_template_expression(struct stripper *stripper, size_t begin,
     stripper->line_has_text = true;
 }
 
-/* Drops a template comment or a control action such as "if", and tracks the open branches. Any
- * other action is an expression, which replace_template_expression handles. */
 static void strip_template_action(struct stripper *stripper, size_t begin, size_t end)
 {
-    const char *action = stripper->parse->source.text + begin;
-    const char *word = action + 2 + strspn(action + 2, "-+ \t\n");
-    size_t size = strspn(word, "abcdefghijklmnopqrstuvwxyz_");
-    if (action[1] == '#' || strncmp(word, "/*", 2) == 0)
-        return;
-    if (is_among("if range with for define block macro", word, size)) {
-        if (!stripper->depth++ && !stripper->any_text)
-            stripper->wrapper_depth = 1;
-    } else if (is_among("end endif endwith endfor endblock endmacro", word, size)) {
-        stripper->depth -= stripper->depth > 0;
-        if (!stripper->depth)
-            stripper->wrapper_depth = 0;
-    } else if (is_among("else elif", word, size)) {
-        if (stripper->depth == 1)
-            stripper->wrapper_depth = 0;
-    } else {
+    const char *text = stripper->parse->source.text;
+    enum action action = classify_action(text + begin, text + end);
+    if (action == ACTION_IF && !stripper->depth && !stripper->any_text)
+        stripper->wrapper_depth = 1;
+    if ((action == ACTION_ELSE || action == ACTION_END) && stripper->depth == 1)
+        stripper->wrapper_depth = 0;
+    stripper->depth += action == ACTION_IF || action == ACTION_LOOP;
+    stripper->depth -= action == ACTION_END && stripper->depth;
+    if (action == ACTION_EXPRESSION)
         replace_template_expression(stripper, begin, end);
-    }
 }
 
 bool strip_template(struct parse *parse)
 {
     struct excerpt source = parse->source;
-    struct stripper stripper = {.parse = parse};
-    stripper.conditional = parse->outline->conditional;
-    bool any = false, comment = false;
+    struct stripper stripper = {parse, .code = without_comments(parse->outline->file, source.text)};
+    stripper.searched = has_actions_in_comments(stripper) ? source.text : stripper.code;
+    bool any = false;
     for (size_t at = 0; at < source.size;) {
         size_t end = template_action_end(&stripper, at);
         if (end) {
@@ -98,13 +163,12 @@ bool strip_template(struct parse *parse)
             continue;
         }
         char character = source.text[at];
-        if (character == '\n') {
-            stripper.line_has_text = comment = false;
-        } else if (character != ' ' && character != '\t' && !comment) {
-            comment = character == '#' && !stripper.line_has_text;
-            stripper.any_text = stripper.any_text || !comment;
-            stripper.line_has_text = true;
-            stripper.conditional[source.lines[at]] |= stripper.depth > stripper.wrapper_depth;
+        if (!strchr(" \t", character))
+            stripper.line_has_text = character != '\n';
+        if (!strchr(" \t\n", stripper.code[at])) {
+            stripper.any_text = true;
+            parse->outline->conditional[source.lines[at]] |=
+                stripper.depth > stripper.wrapper_depth;
         }
         excerpt_add_char(&stripper.text, character, source.lines[at++]);
     }

@@ -179,7 +179,7 @@ static size_t preamble_size(const struct parse *parse)
         at += strspn(at, blanks);
     }
     bool is_of_template = strstr(text, TEMPLATE_EXPRESSION) || starts_with(first, "#jinja2:") ||
-                          is_template(parse->outline->file, text);
+                          strstr(text, "{{") || is_template(parse->outline->file, text);
     return (size_t)((is_of_template && starts_with(at, "<?xml") ? at : first) - text);
 }
 
@@ -190,7 +190,8 @@ bool parse_xml(const struct parse *parse)
     struct reader reader = {
         .parse = parse, .expat = XML_ParserCreate("UTF-8"), .skipped = preamble_size(parse)};
     must(reader.expat != NULL);
-    reader.is_wrapped = !starts_with(text + reader.skipped, "<?xml") && !strstr(text, "<!DOCTYPE");
+    reader.is_wrapped = !starts_with(text + reader.skipped, "<?xml") &&
+                        !strstr(without_comments(NULL, text), "<!DOCTYPE");
     reader.open[0].entry =
         outline_add(parse->outline, parse->documents, ENTRY_MAP, parse->source.lines[0]);
     XML_SetUserData(reader.expat, &reader);

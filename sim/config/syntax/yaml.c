@@ -234,6 +234,7 @@ static bool load_entry(struct loader *loader, struct entry *parent, unsigned dep
     struct entry *entry = scalar
                               ? outline_add_text(outline, parent, current_scalar_with_lines(loader))
                               : outline_add(outline, parent, map ? ENTRY_MAP : ENTRY_LIST, line);
+    entry->is_quoted = scalar && event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
     if (!scalar && !(map ? load_members : load_items)(loader, entry, depth + 1))
         return false;
     if (name) {
