@@ -105,6 +105,7 @@ struct shape_groups {
     uint32_t count;         /* the sizes that the files state */
     uint32_t by_default;    /* the size that the system uses if none is set, or 0 */
     uint32_t given_servers; /* by --nodes or the scenario, or 0 */
+    bool stays_odd;         /* a group that lacks servers leaves one out rather than be even */
     uint32_t named_count;
     struct named_group named[NAMED_GROUPS_MAX];
 };
@@ -237,10 +238,19 @@ static inline const struct shape_count *shape_servers(const struct cluster_shape
     return shape->groups.smallest.state ? &shape->groups.servers : &shape->facts[SHAPE_VOTERS];
 }
 
-/* Returns the voters of the smallest group in a cluster of so many servers. */
+/* Returns the voters of a group that asks for `size`, in a cluster of so many servers. */
+static inline uint64_t shape_group_among(const struct cluster_shape *shape, uint64_t size,
+                                         uint64_t servers)
+{
+    bool drops_one = shape->groups.stays_odd && servers > 3 && servers % 2 == 0;
+    return size <= servers ? size : servers - drops_one;
+}
+
+/* Likewise for the smallest group. */
 static inline uint64_t shape_voters_among(const struct cluster_shape *shape, uint64_t servers)
 {
-    return shape->groups.smallest.state ? min_u64(shape->groups.smallest.value, servers) : servers;
+    const struct shape_count *smallest = &shape->groups.smallest;
+    return smallest->state ? shape_group_among(shape, smallest->value, servers) : servers;
 }
 
 /* Returns words such as "3", "at least 2" or "unknown". */
