@@ -49,7 +49,7 @@ static bool locate_refusal(const char *file, const struct settings *changes, con
         refuse_in_file(error, file, &place, "%s", sentence);
     }
     json_close(&tree);
-    text_close(&deployed->summary);
+    deployed_file_close(deployed);
     free(deployed);
     return false;
 }

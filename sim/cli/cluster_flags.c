@@ -44,6 +44,7 @@ const char *settings_flag_file(const struct settings_flag *flag)
 bool check_cluster_flags_have_preset(const struct cluster_flags *flags, struct error *error)
 {
     const char *flag = flags->nodes               ? "nodes"
+                       : flags->arbiters          ? "arbiters"
                        : flags->brokers           ? "brokers"
                        : flags->replicas          ? "replicas"
                        : flags->min_isr           ? "min-isr"

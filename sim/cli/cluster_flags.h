@@ -14,7 +14,7 @@ struct cluster_flags {
     struct zone_counts nodes_per_zone, brokers_per_zone; /* `nodes` and `brokers` are their sums */
     const char *const *more_files;  /* the arguments of --settings after the first, then NULL */
     const struct settings *changes; /* --set, of which only the model's keys are used; or NULL */
-    const char *storage, *zones, *rtt, *metrics, *client;
+    const char *arbiters, *storage, *zones, *rtt, *metrics, *client;
     uint64_t client_timeout_ns;
     const char *own[SYSTEM_SETTINGS_MAX]; /* values of flags such as --election-timeout */
     struct given_size {
@@ -49,6 +49,8 @@ bool take_broker_counts(void *field, const char *argument, struct error *error);
 #define FLAGS_CLUSTER(at)                                                                          \
     FLAG_ROW("nodes", "N", "voters or controllers: a number, or one per zone (2+2+1)",             \
              take_node_counts, at, REPEAT_REPLACES),                                               \
+        CLUSTER_ROW(arbiters, "N", "how many of the voters store no data, as in MongoDB",          \
+                    take_text, at),                                                                \
         FLAG_ROW("brokers", "N",                                                                   \
                  "number of brokers, or one per zone; Chronik has topics only with this flag",     \
                  take_broker_counts, at, REPEAT_REPLACES),                                         \
@@ -101,6 +103,8 @@ struct resolved_cluster {
     const struct cluster_shape *other; /* in a comparison: what the other side's file states */
     bool beside_library;               /* in a comparison: B runs a user's library */
     bool is_borrowed[SPEC_PROPERTIES]; /* assumed to equal the other side's */
+    bool is_replaced[SHAPE_PARTS];     /* a flag replaces the files' count */
+    bool has_given_model;              /* --set chooses the preset or the version */
     struct json deployed, objectives;
     const char *objective_items[OBJECTIVES_MAX];
     const char *model_items[2 * SETTINGS_MAX]; /* the arguments of --set that override the image */

@@ -13,7 +13,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/scenario/versions.h"
 
-enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100 };
+enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100, USUAL_SIZE = 3 };
 
 static struct spec_origin flag_origin(const char *flag)
 {
@@ -29,7 +29,38 @@ static struct spec_origin file_origin(const char *file, uint32_t line)
 static struct spec_origin origin_of_count(const struct resolved_cluster *cluster,
                                           const struct shape_count *count)
 {
-    return file_origin(*count->file ? count->file : cluster->cluster_spec.file, count->line);
+    return (struct spec_origin){SPEC_FROM_FILE,
+                                *count->file ? count->file : cluster->cluster_spec.file,
+                                count->line, .evidence = describe_count_source(count)};
+}
+
+/* With --settings, a verdict does not rest on an assumed value of this fact. */
+static void require_fact(struct cluster_spec *spec, enum spec_property fact, const char *flag)
+{
+    if (spec->file && spec->origins[fact].kind == SPEC_ASSUMED)
+        spec->origins[fact].needs = flag;
+}
+
+/* Makes a fact unknown that the files may set in a way that raftsim cannot read. */
+static void take_unread_fact(struct cluster_spec *spec, enum spec_property fact,
+                             const struct shape_count *unread, const char *flag)
+{
+    if (unread->state == SHAPE_UNREADABLE)
+        spec->origins[fact] =
+            (struct spec_origin){.evidence = describe_count_source(unread), .needs = flag};
+}
+
+/* Lets a flag replace a count. The table of facts still shows what the files say. */
+static void give_count(struct resolved_cluster *cluster, enum spec_property fact,
+                       enum shape_part part, const char *flag)
+{
+    const struct shape_count *filed = &cluster->found.shape.facts[part];
+    struct spec_origin *origin = &cluster->cluster_spec.origins[fact];
+    *origin = flag_origin(flag);
+    if (filed->state)
+        origin->evidence =
+            str("%s%s", IF(filed->value, "the files have "), describe_filed_count(part, filed));
+    cluster->is_replaced[part] = true;
 }
 
 static bool always_has_brokers(const struct preset *preset)
@@ -96,6 +127,7 @@ static bool override_model(struct resolved_cluster *cluster, const struct cluste
         cluster->model_items[cluster->model_item_count++] = item;
     }
     const struct settings changes = {cluster->model_item_count, cluster->model_items};
+    cluster->has_given_model = changes.count > 0;
     return !cluster->model_item_count ||
            (settings_apply(&cluster->deployed, &changes, error) &&
             read_version(&(struct reader){.json = &cluster->deployed, .error = error},
@@ -117,6 +149,7 @@ static bool read_settings_file(struct resolved_cluster *cluster, const struct cl
     cluster_spec->settings_are_unused = cluster->found.is_unused;
     cluster_spec->shape = &cluster->found.shape;
     cluster_spec->settings_summary = text_of(&cluster->found.summary);
+    cluster_spec->settings_read = text_of(&cluster->found.settings);
     cluster_spec->image = cluster->found.image;
     return true;
 }
@@ -256,7 +289,7 @@ static uint64_t count_from_file_or_default(struct resolved_cluster *cluster,
         return stated->value;
     }
     if (stated->state != SHAPE_NOT_STATED)
-        origin->unclear = stated;
+        origin->evidence = describe_filed_count(part, stated);
     return stated->state == SHAPE_AT_LEAST ? max_u64(stated->value, assumed) : assumed;
 }
 
@@ -309,7 +342,6 @@ struct given_size find_given_size(const struct cluster_flags *flags, const struc
 static void keep_only_group(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                             const struct settings *changes)
 {
-    enum { USUAL_SIZE = 3 };
     struct cluster_spec *spec = &cluster->cluster_spec;
     struct cluster_shape *shape = &cluster->found.shape;
     const struct shape_count *voters = &shape->facts[SHAPE_VOTERS],
@@ -319,7 +351,7 @@ static void keep_only_group(struct resolved_cluster *cluster, const struct clust
     if (size) {
         uint64_t servers = flags->nodes ? flags->nodes : shape_servers(shape)->value;
         spec->nodes = servers ? min_u64(size, servers) : size;
-        spec->origins[SPEC_VOTERS] = flag_origin(find_given_size(flags, changes).key);
+        give_count(cluster, SPEC_VOTERS, SHAPE_VOTERS, find_given_size(flags, changes).key);
         if (shape_count_is_known(voters))
             shape_add_overridden(shape, voters->key, short_count(voters->value).text, voters->line);
     } else if (smallest->state) {
@@ -329,12 +361,19 @@ static void keep_only_group(struct resolved_cluster *cluster, const struct clust
         else if (flags->nodes > smallest->value)
             spec->origins[SPEC_VOTERS] = file_origin(spec->file, 0);
         spec->nodes = shape_voters_among(shape, spec->nodes);
+        if (*describe_smallest_group(shape))
+            spec->origins[SPEC_VOTERS].evidence = describe_smallest_group(shape);
     } else if (other && other->count) {
         /* The other side's group must be compared with a group, not with all servers. */
         size = other->by_default >= USUAL_SIZE ? other->by_default
                                                : max_u64(other->smallest.value, USUAL_SIZE);
         cluster->is_borrowed[SPEC_VOTERS] = size < spec->nodes;
         spec->nodes = min_u64(size, spec->nodes);
+    }
+    if (shape->groups.unknown.state && !find_given_size(flags, changes).value) {
+        spec->assumed_group = group_size_key_of(spec->preset->name);
+        take_unread_fact(spec, SPEC_VOTERS, &shape->groups.unknown,
+                         str("--%s", spec->assumed_group));
     }
 }
 
@@ -351,24 +390,47 @@ static bool choose_voter_count(struct resolved_cluster *cluster, const struct cl
         choose_size(cluster, SPEC_VOTERS, SHAPE_VOTERS, (struct size_choice){usual, 1, NODES_MAX});
     if (flags->nodes) {
         cluster_spec->nodes = flags->nodes;
-        *origin = flag_origin("--nodes");
+        give_count(cluster, SPEC_VOTERS, SHAPE_VOTERS, "--nodes");
     }
+    require_fact(cluster_spec, SPEC_VOTERS, "--nodes");
     keep_only_group(cluster, flags, changes);
     return check_count_in_range(origin, cluster_spec->nodes, NODES_MAX,
                                 flags->nodes ? "" : " voters", error);
 }
 
-/* Gives the voters the roles that the settings file lists, in order. */
-static bool choose_voter_roles(struct resolved_cluster *cluster, struct error *error)
+/* The last voters are the arbiters. */
+static bool take_arbiters(struct cluster_spec *spec, const char *flag, struct error *error)
+{
+    int64_t count;
+    if (!whole_parse(flag, &count) || count < 0 || (uint64_t)count >= spec->nodes)
+        return refuse(error, "--arbiters: expected fewer than the %s, got '%.60s'",
+                      str_counted(spec->nodes, "voter"), flag);
+    if (count && !preset_has_role(spec->preset->name, true))
+        return refuse(error, "--arbiters: %s has no arbiters", spec->preset->name);
+    for (uint64_t i = 0; i < spec->nodes; i++)
+        if (i >= spec->nodes - (uint64_t)count)
+            spec->roles.of[i] = VOTER_ARBITER;
+        else if (spec->roles.of[i] == VOTER_ARBITER)
+            spec->roles.of[i] = VOTER_PLAIN;
+    spec->roles.source.state = SHAPE_STATED;
+    spec->origins[SPEC_ROLES] = flag_origin("--arbiters");
+    return true;
+}
+
+/* Gives the voters the roles that the settings file lists, in order, or those of --arbiters. */
+static bool choose_voter_roles(struct resolved_cluster *cluster, const char *arbiters,
+                               struct error *error)
 {
     struct cluster_spec *spec = &cluster->cluster_spec;
     struct cluster_shape *shape = &cluster->found.shape;
-    if (!shape->roles.source.state)
-        return true;
     spec->roles = shape->roles;
-    spec->origins[SPEC_ROLES] = origin_of_count(cluster, &shape->roles.source);
-    if (spec->nodes < shape->facts[SHAPE_VOTERS].value)
+    if (shape->roles.source.state)
+        spec->origins[SPEC_ROLES] = origin_of_count(cluster, &shape->roles.source);
+    take_unread_fact(spec, SPEC_ROLES, &shape->roles.unread, "--arbiters");
+    if (arbiters || spec->nodes < shape->facts[SHAPE_VOTERS].value)
         shape_override_roles(shape);
+    if (arbiters && !take_arbiters(spec, arbiters, error))
+        return false;
     return count_voters_with_role(&spec->roles, spec->nodes, VOTER_PLAIN) ||
            refuse(error, "%.300s: the cluster needs at least one voter that may lead",
                   spec_origin_text(&spec->origins[SPEC_ROLES]));
@@ -388,16 +450,16 @@ static void note_contradiction(struct resolved_cluster *cluster, struct spec_ori
 /* Notes a count on which the files disagree. Prefers one that no flag has replaced. */
 static void note_contradicting_counts(struct resolved_cluster *cluster)
 {
-    for (size_t i = 0; i < SPEC_PROPERTIES; i++) {
-        const struct shape_count *count = cluster->cluster_spec.origins[i].unclear;
-        if (count && count->is_contradiction)
-            note_contradiction(cluster, origin_of_count(cluster, count), count->key, count->why);
-    }
+    const struct shape_count *counts = cluster->found.shape.facts;
+    for (size_t part = 0; part < SHAPE_PARTS; part++)
+        if (counts[part].is_contradiction && !cluster->is_replaced[part] && part != SHAPE_COMBINED)
+            note_contradiction(cluster, origin_of_count(cluster, &counts[part]), counts[part].key,
+                               counts[part].why);
     for (size_t part = 0; part < SHAPE_PARTS && !cluster->contradiction.count; part++) {
-        const struct shape_count *count = &cluster->found.shape.facts[part];
-        if (!count->is_contradiction)
+        if (!counts[part].is_contradiction)
             continue;
-        note_contradiction(cluster, origin_of_count(cluster, count), count->key, count->why);
+        note_contradiction(cluster, origin_of_count(cluster, &counts[part]), counts[part].key,
+                           counts[part].why);
         cluster->cluster_spec.flag_overrides_contradiction = true;
     }
 }
@@ -490,7 +552,7 @@ static bool choose_replication_factors(struct resolved_cluster *cluster,
         count_from_file_or_default(cluster, SPEC_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
     if (flags->replicas) {
         replicas = flags->replicas;
-        spec->origins[SPEC_REPLICAS] = flag_origin("--replicas");
+        give_count(cluster, SPEC_REPLICAS, SHAPE_REPLICAS, "--replicas");
         if (!check_count_in_range(&spec->origins[SPEC_REPLICAS], replicas, spec->brokers,
                                   " (the number of brokers) as replication factor", error))
             return false;
@@ -510,12 +572,25 @@ static bool choose_replication_factors(struct resolved_cluster *cluster,
                                    min_u64(spec->replicas, spec->offsets_replicas) > 2 ? 2 : 1);
     if (flags->min_isr) {
         spec->min_isr = flags->min_isr;
-        spec->origins[SPEC_MIN_ISR] = flag_origin("--min-isr");
+        give_count(cluster, SPEC_MIN_ISR, SHAPE_MIN_ISR, "--min-isr");
     }
     resolve_topics(cluster, flags);
+    require_fact(spec, SPEC_REPLICAS, "--replicas");
     return !flags->min_isr ||
            check_count_in_range(&spec->origins[SPEC_MIN_ISR], spec->min_isr, spec->replicas,
                                 " (the replication factor)", error);
+}
+
+/* Returns the largest replication factor. One that is not known counts as `otherwise`. */
+static uint64_t count_needed_brokers(const struct cluster_shape *shape,
+                                     const struct cluster_flags *flags, uint64_t otherwise)
+{
+    uint64_t replicas = flags->replicas ? flags->replicas : shape->facts[SHAPE_REPLICAS].value;
+    uint64_t offsets = shape->facts[SHAPE_OFFSETS_REPLICAS].value;
+    uint64_t needed = max_u64(replicas ? replicas : otherwise, offsets ? offsets : otherwise);
+    for (uint32_t i = 0; i < shape->topic_count; i++)
+        needed = max_u64(needed, shape->topics[i].replicas.value);
+    return min_u64(needed, BROKERS_MAX);
 }
 
 /* Sets the broker count, combined mode and replication factors from the flags, the settings
@@ -536,17 +611,16 @@ static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
     cluster_spec->combined =
         flags->preset->voters_are_brokers ||
         (shape_count_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value);
-    uint64_t needed = max_u64(flags->replicas ? flags->replicas : facts[SHAPE_REPLICAS].value,
-                              facts[SHAPE_OFFSETS_REPLICAS].value);
-    for (uint32_t i = 0; i < cluster->found.shape.topic_count; i++)
-        needed = max_u64(needed, cluster->found.shape.topics[i].replicas.value);
-    uint64_t assumed =
-        max_u64(min_u64(needed, BROKERS_MAX), cluster_spec->combined ? cluster_spec->nodes : 3);
+    uint64_t needed = count_needed_brokers(&cluster->found.shape, flags, 0);
+    uint64_t assumed = max_u64(count_needed_brokers(&cluster->found.shape, flags, USUAL_SIZE),
+                               cluster_spec->combined ? cluster_spec->nodes : 1);
     cluster_spec->brokers = choose_size(cluster, SPEC_BROKERS, SHAPE_BROKERS,
                                         (struct size_choice){assumed, needed, BROKERS_MAX});
     if (flags->brokers) {
         cluster_spec->brokers = flags->brokers;
-        *origin = flag_origin("--brokers");
+        give_count(cluster, SPEC_BROKERS, SHAPE_BROKERS, "--brokers");
+    } else if (origin->kind == SPEC_ASSUMED && !cluster->is_borrowed[SPEC_BROKERS]) {
+        origin->evidence = JOIN("; ", "the fewest that the files allow", origin->evidence);
     }
     return check_count_in_range(origin, cluster_spec->brokers, BROKERS_MAX, " brokers", error) &&
            choose_replication_factors(cluster, flags, error);
@@ -605,6 +679,7 @@ static bool resolve_zones(struct resolved_cluster *cluster, const struct cluster
     struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     cluster_spec->nodes_per_zone = flags->nodes_per_zone;
     cluster_spec->brokers_per_zone = flags->brokers_per_zone;
+    cluster->is_replaced[SHAPE_ZONES] = has_counts_per_zone(cluster_spec);
     if (has_counts_per_zone(cluster_spec))
         return resolve_counted_zones(cluster_spec, flags, error);
     uint64_t most = min_u64(count_all_servers(cluster, flags), ZONES_MAX);
@@ -614,7 +689,7 @@ static bool resolve_zones(struct resolved_cluster *cluster, const struct cluster
         zones_set_count(&cluster_spec->zones, min_u64(count, most));
         return true;
     }
-    cluster_spec->origins[SPEC_ZONES] = flag_origin("--zones");
+    give_count(cluster, SPEC_ZONES, SHAPE_ZONES, "--zones");
     return zones_read(&cluster_spec->zones, flags->zones, error) &&
            (cluster_spec->zones.count <= most ||
             refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
@@ -688,6 +763,37 @@ static bool resolve_latencies(struct resolved_cluster *cluster, const struct clu
     cluster_spec->origins[SPEC_RTT] = cluster_spec->origins[SPEC_DISK] =
         file_origin(flags->metrics, 0);
     return true;
+}
+
+static void resolve_version(struct resolved_cluster *cluster)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &spec->origins[SPEC_VERSION];
+    if (cluster->has_given_model)
+        *origin = flag_origin("--set");
+    else if (cluster->found.has_version)
+        *origin = file_origin(spec->file, 0);
+    origin->evidence = spec->image && *spec->image ? spec->image : NULL;
+    if (origin->kind == SPEC_ASSUMED && !origin->evidence)
+        origin->evidence = "the preset's version";
+}
+
+static void resolve_acks(struct resolved_cluster *cluster, const struct settings *changes)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    const struct shape_count *acks = &cluster->found.shape.acks;
+    const struct filed_clients *clients = &cluster->found.clients;
+    if (clients->acks_source.state)
+        spec->origins[SPEC_ACKS] = origin_of_count(cluster, &clients->acks_source);
+    if (spec->brokers)
+        take_unread_fact(spec, SPEC_ACKS, acks, "--set acks=VALUE");
+    for (uint32_t i = 0; changes && i < changes->count; i++) {
+        const char *item = changes->items[i], *key = strstr(item, "acks=");
+        if (key && (key == item || key[-1] == '.')) {
+            spec->acks = key + strlen("acks=");
+            spec->origins[SPEC_ACKS] = flag_origin("--set");
+        }
+    }
 }
 
 bool cluster_resolve_client(struct cluster_spec *cluster_spec, const struct cluster_flags *flags,
@@ -765,6 +871,7 @@ static void build_reproducing_flags(struct resolved_cluster *cluster,
         text_add(text, " --min-isr %" PRIu64, flags->min_isr);
     if (flags->together)
         text_add(text, " --together %" PRIu64, flags->together);
+    append_flag_if_given(text, "arbiters", flags->arbiters);
     append_flag_if_given(text, "storage", flags->storage);
     append_flag_if_given(text, "zones", flags->zones);
     append_flag_if_given(text, "rtt", flags->rtt);
@@ -800,7 +907,7 @@ bool cluster_resolve_facts(struct resolved_cluster *cluster, const struct cluste
 {
     struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     if (!choose_voter_count(cluster, flags, changes, error) ||
-        !choose_voter_roles(cluster, error) ||
+        !choose_voter_roles(cluster, flags->arbiters, error) ||
         !choose_broker_and_replica_counts(cluster, flags, error) ||
         !resolve_zones(cluster, flags, error) || !resolve_latencies(cluster, flags, error) ||
         !resolve_storage(cluster, flags->storage, error) ||
@@ -817,6 +924,8 @@ bool cluster_resolve_facts(struct resolved_cluster *cluster, const struct cluste
         name_client_for_library(cluster_spec, flags);
     cluster->found.shape.facts[SHAPE_VOTERS].simulated = (uint32_t)cluster_spec->nodes;
     cluster->found.shape.facts[SHAPE_BROKERS].simulated = (uint32_t)cluster_spec->brokers;
+    resolve_version(cluster);
+    resolve_acks(cluster, changes);
     note_contradicting_counts(cluster);
     build_reproducing_flags(cluster, flags, changes);
     bool ok = resolve_objectives(cluster, changes, error);
@@ -850,7 +959,7 @@ void resolved_cluster_close(struct resolved_cluster *cluster)
     described_cluster_close(&cluster->described);
     json_close(&cluster->deployed);
     json_close(&cluster->objectives);
-    text_close(&cluster->found.summary);
+    deployed_file_close(&cluster->found);
     text_close(&cluster->rtt);
     text_close(&cluster->fsync);
     text_close(&cluster->flags);

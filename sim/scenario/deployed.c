@@ -96,6 +96,7 @@ struct deployment {
     struct filed_clients clients;
     struct client_reading reading;
     struct image_choice image;
+    struct missing_facts missing;
     struct paths overridden; /* keys of the scenario that win over the file */
 };
 
@@ -435,6 +436,8 @@ static bool apply_client_files(struct deployment *deployment, const struct gathe
 
 /* ---- what was read ---- */
 
+enum { SKIPPED_SHOWN = 30 };
+
 #define NOTHING_READ "default timers; nothing was read from it"
 
 static const char *describe_found_setting(const struct lookup *lookup, const char *name,
@@ -454,6 +457,14 @@ static const char *describe_found_setting(const struct lookup *lookup, const cha
 static bool lacks_only_size(const struct lookup *lookup)
 {
     return lookup->relevance == FILE_OF_DISTRIBUTION && !lookup->unused_count;
+}
+
+static const char *describe_shape(const struct cluster_shape *shape)
+{
+    struct text text = {0};
+    shape_describe_sizes(shape, &text);
+    shape_describe_topics_and_pods(shape, &text);
+    return str_take(&text);
 }
 
 /* Returns a summary of the settings found, or "" if the file is not recognised as the system's, and
@@ -481,13 +492,10 @@ static const char *summarise_found_settings(const struct deployment *deployment)
     if (!found.count && !is_recognised && !lookup->shape.groups.count &&
         !*deployment->image.version)
         return "";
-    struct text shape = {0};
-    shape_describe_sizes(&lookup->shape, &shape);
-    shape_describe_topics_and_pods(&lookup->shape, &shape);
     if (!found.count)
-        strs_add(&found,
-                 shape.count || *deployment->image.version ? "default timers" : NOTHING_READ);
-    return str("%s%s", strs_join(found, ", "), str_take(&shape));
+        return *describe_shape(&lookup->shape) || *deployment->image.version ? "default timers"
+                                                                             : NOTHING_READ;
+    return strs_join(found, ", ");
 }
 
 /* Returns how well the files fit another preset, or 0 if they are not surely its system's. */
@@ -538,10 +546,14 @@ static const char *name_other_system(const struct deployment *deployment,
 
 /* Returns what was found, what is overridden or unused and, if nothing was found, what was
  * sought. */
-static const char *summarise_file(const struct deployment *deployment, const char *found,
-                                  const char *other_system)
+static const char *summarise_file(const struct deployment *deployment, const char *settings,
+                                  const char *other_system, bool with_facts)
 {
     const struct lookup *lookup = &deployment->lookup;
+    const char *found = JOIN(
+        "; ",
+        str("%s%s", settings, IF(with_facts && *settings, "%s", describe_shape(&lookup->shape))),
+        strs_join(deployment->reading.found, "; "));
     const char *unused =
         JOIN(", ", text_of(&lookup->unused), strs_join(deployment->reading.unused, ", "));
     struct strs sought = {0},
@@ -559,9 +571,11 @@ static const char *summarise_file(const struct deployment *deployment, const cha
     if (*other_system)
         nothing = str("no setting of %s found: %s", lookup->preset, other_system);
     return JOIN("; ", *found ? found : nothing,
+                IF(deployment->missing.replicas && *found, "assumed: %s",
+                   str_counted(deployment->missing.replicas, "replica")),
                 IF(deployment->overridden.count, "overridden by the scenario: %s",
                    strs_join(overridden, ", ")),
-                IF(*unused, "not used: %s", unused), deployment->image.words,
+                IF(*unused, "not used: %s", unused), with_facts ? deployment->image.words : "",
                 IF(sought.count, "raftsim looks for %s", strs_join(sought, ", ")));
 }
 
@@ -598,12 +612,12 @@ static const char *list_files(struct strs names)
     return names.count > SHOWN ? strs_and(strs_first(names, SHOWN)) : strs_join(names, ", ");
 }
 
-/* Writes which files were read, what they say, and which files gave nothing. */
-static void describe_files(struct deployment *deployment, const char *summary,
-                           struct deployed_file *found)
+/* Returns which files were read, what they say, and which files gave nothing. */
+static const char *describe_files(struct deployment *deployment, const char *summary,
+                                  const struct gathered_files *files, struct deployed_file *found)
 {
     const char *given = str_escaped(deployment->lookup.file);
-    struct strs read = {0}, passed_over = {0};
+    struct strs read = {0}, passed_over = {0}, skipped = {0};
     sort_files_by_use(deployment, &read, &passed_over);
     found->is_unused =
         !read.count || (starts_with(summary, NOTHING_READ) && !deployment->reading.read.count);
@@ -611,9 +625,12 @@ static void describe_files(struct deployment *deployment, const char *summary,
         given = str("%s%s", given, IF(read.count, " (read %s)", list_files(read)));
     else
         given = list_files(read.count ? read : passed_over);
-    text_add(
-        &found->summary, "%s: %s%s", given, summary,
-        IF(read.count && passed_over.count, "; nothing was used from %s", list_files(passed_over)));
+    for (size_t i = 0; i < files->skipped_count; i++)
+        strs_add(&skipped, str_escaped(files->skipped[i].name));
+    return JOIN(
+        "; ", str("%s: %s", given, summary),
+        IF(read.count && passed_over.count, "nothing was used from %s", list_files(passed_over)),
+        IF(skipped.count, "skipped %s", strs_and(strs_first(skipped, SKIPPED_SHOWN))));
 }
 
 static bool apply_server_files(struct deployment *deployment, struct gathered_files *files,
@@ -635,7 +652,8 @@ static bool apply_server_files(struct deployment *deployment, struct gathered_fi
         set_option(deployment, &setup.texts[i]);
     apply_broker_settings(deployment);
     if (!deployment->caller_sizes_cluster)
-        apply_topology_to_scenario(deployment->json, deployment->mark, &lookup->shape);
+        deployment->missing =
+            apply_topology_to_scenario(deployment->json, deployment->mark, &lookup->shape);
     return true;
 }
 
@@ -683,7 +701,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
 {
     struct lookup *lookup = &deployment->lookup;
     struct str_scope scope = str_scope_begin();
-    const char *summary = "";
+    const char *summary = "", *without_facts = "";
     struct gathered_files files = {.takes_clients = preset_find(lookup->preset)->elector ||
                                                     json_member(deployment->json->root, "topics")};
     bool any = false;
@@ -705,11 +723,11 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
                               found ? &found->group_size_key : NULL, error);
     ok = ok && apply_client_files(deployment, &files, named_clients, error);
     if (ok) {
-        const char *settings = JOIN("; ", summarise_found_settings(deployment),
-                                    strs_join(deployment->reading.found, "; "));
-        any = *settings != '\0';
-        summary = summarise_file(deployment, settings,
-                                 any || !files.count ? "" : name_other_system(deployment, &files));
+        const char *settings = summarise_found_settings(deployment);
+        any = *settings || deployment->reading.found.count;
+        const char *other = any || !files.count ? "" : name_other_system(deployment, &files);
+        summary = summarise_file(deployment, settings, other, true);
+        without_facts = summarise_file(deployment, settings, other, false);
         /* Refuse a file without any known setting, unless the command line names the file. Such a
          * file is normal when CI compares two versions: a pull request may add the first setting or
          * remove the last. */
@@ -725,7 +743,11 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         memcpy(found->values, deployment->values, sizeof found->values);
         memcpy(found->lines, deployment->lines, sizeof found->lines);
         record_skipped_files(&files, &found->shape);
-        describe_files(deployment, summary, found);
+        found->has_version = *deployment->image.version;
+        text_add(&found->summary, "%s", describe_files(deployment, summary, &files, found));
+        text_add(&found->settings, "%s", describe_files(deployment, without_facts, &files, found));
+        if (deployment->missing.unknown && *deployment->missing.unknown)
+            text_add(&found->unknown, "%s", deployment->missing.unknown);
     }
     str_scope_end(scope);
     gathered_files_close(&files);
@@ -746,6 +768,13 @@ bool check_preset_is_known(struct json *json, struct error *error)
     const cJSON *preset = json_member(raft, "preset");
     return !preset || (cJSON_IsString(preset) && preset_find(preset->valuestring)) ||
            refuse_preset(&(struct reader){.json = json, .error = error}, preset);
+}
+
+void deployed_file_close(struct deployed_file *found)
+{
+    text_close(&found->summary);
+    text_close(&found->settings);
+    text_close(&found->unknown);
 }
 
 bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error)

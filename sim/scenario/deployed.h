@@ -17,8 +17,11 @@
 #define DEPLOYED_KEY "cluster.raft.settings"
 
 struct deployed_file {
-    struct text summary;       /* such as "etcd.yaml: election-timeout = 5000 (line 3)" */
-    char image[SENTENCE_SIZE]; /* the part of it about the servers' image, or empty */
+    struct text summary;  /* such as "etcd.yaml: election-timeout = 5000 (line 3)" */
+    struct text settings; /* the same without the cluster's facts */
+    struct text unknown;  /* the facts that the scenario must give, and how; see deployed_shape.h */
+    char image[SENTENCE_SIZE]; /* the part of the summary about the servers' image, or empty */
+    bool has_version;
     /* The file is not the system's. This is allowed only if the command line names the file. */
     bool is_empty;
     bool is_unused; /* no file gave anything to the simulation */
@@ -34,6 +37,8 @@ struct deployed_file {
      * if the flag names only clients' files. */
     const cJSON *replaced;
 };
+
+void deployed_file_close(struct deployed_file *found);
 
 /* Replaces cluster.raft.settings, the path of a real system's configuration file, with the Raft
  * options that the file sets, so that the scenario is self-contained. Does nothing if the scenario

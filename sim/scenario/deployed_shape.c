@@ -86,27 +86,61 @@ static uint32_t max_replicas(const cJSON *root)
     return METADATA_REPLICAS_MAX;
 }
 
-/* Gives the settings file's replication factor, capped at what is possible, to each topic that has
- * none, except the offsets topic. Flags `factor` as overridden if the scenario contradicts it. */
-static void add_replication_factors(struct json *json, struct json_mark mark, uint32_t brokers,
-                                    struct shape_count *factor)
+/* Returns a clause that says why a fact is unknown and which key gives it, or "" if it is known. */
+static const char *describe_unknown(const struct shape_count *count, const char *fact,
+                                    const char *key)
 {
+    return IF(count->state == SHAPE_UNREADABLE && !count->is_overridden,
+              "the settings do not give %s (%s), so the scenario needs %s", fact,
+              describe_count_source(count), key);
+}
+
+/* Gives each topic that has no replication factor, except the offsets topic, the one of its
+ * declaration or else the brokers' default, capped at what is possible. Records a value that the
+ * scenario overrides. */
+static struct missing_facts add_replication_factors(struct json *json, struct json_mark mark,
+                                                    uint32_t brokers, struct cluster_shape *shape)
+{
+    struct missing_facts missing = {.unknown = ""};
+    struct shape_count *usual = &shape->facts[SHAPE_REPLICAS];
     cJSON *topics = json_member(json->root, "topics");
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next) {
         const char *name = cJSON_GetStringValue(json_member(topic, "name"));
         if (!name || strcmp(name, OFFSETS_TOPIC) == 0)
             continue;
+        const struct shape_topic *declared = shape_find_topic(shape, name);
+        struct shape_count factor =
+            declared && declared->replicas.state ? declared->replicas : *usual;
         uint32_t possible =
-            (uint32_t)min_u64(min_u64(factor->value, brokers), max_replicas(json->root));
-        /* Use the settings file's replication factor only if that file states one explicitly, and
-         * the scenario's topic has none. */
-        if (factor->state == SHAPE_STATED && possible && !json_member(topic, "replication_factor"))
+            (uint32_t)min_u64(min_u64(factor.value, brokers), max_replicas(json->root));
+        factor.is_overridden = json_member(topic, "replication_factor") != NULL;
+        if (possible && !factor.is_overridden)
             add_count_member(json, mark, topic, "replication_factor", possible);
-        mark_if_overridden(factor, read_count(topic, "replication_factor",
-                                              (uint32_t)min_u64(brokers, DEFAULT_FACTOR)));
+        if (!*missing.unknown)
+            missing.unknown =
+                describe_unknown(&factor, str("the replicas of %s", str_escaped(name)),
+                                 "its \"replication_factor\"");
+        uint32_t simulated =
+            read_count(topic, "replication_factor", (uint32_t)min_u64(brokers, DEFAULT_FACTOR));
+        if (!factor.state && !factor.is_overridden)
+            missing.replicas = simulated;
+        if (!declared || !declared->replicas.state)
+            mark_if_overridden(usual, simulated);
+        else if (simulated != factor.value)
+            shape_add_overridden(shape, str("topic %s", name), describe_topic_sizes(declared), 0);
     }
     if (!topics)
-        mark_if_overridden(factor, 0);
+        mark_if_overridden(usual, 0);
+    return missing;
+}
+
+static bool has_producer_without_acks(const cJSON *root)
+{
+    const cJSON *clients = json_member(root, "clients");
+    for (const cJSON *one = cJSON_IsArray(clients) ? clients->child : NULL; one; one = one->next)
+        if (json_member(one, "produce") && !json_member(json_member(one, "produce"), "acks"))
+            return true;
+    return false;
 }
 
 /* A scenario has its own topics. Records the declared ones that tolerate less than the usual three
@@ -143,6 +177,7 @@ static void add_roles(struct json *json, struct json_mark mark, uint32_t voters,
     cJSON *cluster = json_member(json->root, "cluster");
     bool has_own = json_member(cluster, "never_lead") || json_member(cluster, "delayed") ||
                    json_member(cluster, "arbiters");
+    shape->roles.unread.is_overridden = has_own;
     if (has_own || voters < shape->facts[SHAPE_VOTERS].value)
         shape_override_roles(shape);
     for (enum voter_role role = VOTER_NEVER_LEADS; !has_own && role <= VOTER_ARBITER; role++) {
@@ -156,8 +191,8 @@ static void add_roles(struct json *json, struct json_mark mark, uint32_t voters,
     }
 }
 
-void apply_topology_to_scenario(struct json *json, struct json_mark mark,
-                                struct cluster_shape *shape)
+struct missing_facts apply_topology_to_scenario(struct json *json, struct json_mark mark,
+                                                struct cluster_shape *shape)
 {
     struct shape_count *file_counts = shape->facts;
     cJSON *cluster = json_member(json->root, "cluster");
@@ -168,7 +203,7 @@ void apply_topology_to_scenario(struct json *json, struct json_mark mark,
         add_node_and_zone_counts(json, mark, cluster, file_counts);
     uint32_t nodes = read_count(cluster, "nodes", 0);
     if (!nodes)
-        return;
+        return (struct missing_facts){0};
     uint32_t controllers = read_count(cluster, "controllers", 0);
     uint32_t brokers =
         read_count(cluster, "brokers", controllers < nodes ? nodes - controllers : nodes);
@@ -182,5 +217,11 @@ void apply_topology_to_scenario(struct json *json, struct json_mark mark,
     mark_if_overridden(&file_counts[SHAPE_BROKERS], brokers);
     mark_if_overridden(&file_counts[SHAPE_COMBINED], voters + brokers > nodes);
     mark_if_overridden(&file_counts[SHAPE_ZONES], read_count(cluster, "zones", 0));
-    add_replication_factors(json, mark, brokers, &file_counts[SHAPE_REPLICAS]);
+    shape->acks.is_overridden = !has_producer_without_acks(json->root);
+    struct missing_facts missing = add_replication_factors(json, mark, brokers, shape);
+    missing.unknown =
+        JOIN("; ", describe_unknown(&shape->groups.unknown, "the voters", "\"cluster.voters\""),
+             describe_unknown(&shape->roles.unread, "the roles", "\"cluster.arbiters\""),
+             missing.unknown, describe_unknown(&shape->acks, "a producer's acks", "\"acks\""));
+    return missing;
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/client_files.h"
+#include "sim/config/lookup/producer_rules.h"
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/words.h"
 #include "sim/scenario/kafka_names.h"
@@ -94,15 +95,13 @@ static bool store_key(struct filed_client *client, const struct client_file *fil
     return true;
 }
 
-static bool check_timeouts(const struct client_file *file, const struct client_kind_row *kind,
-                           struct error *error)
+static void record_source_of_acks(const struct client_reading *reading,
+                                  const struct client_file *file, const struct client_key *key)
 {
-    const struct client_key *request = find_effective_key(file, kind, "timeout");
-    const struct client_key *delivery = find_effective_key(file, kind, "give_up");
-    return !request || !delivery ||
-           strtoull(request->value, NULL, 10) <= strtoull(delivery->value, NULL, 10) ||
-           refuse(error, "%.200s:%u: %s must not be shorter than %s (line %u)", file->path,
-                  delivery->line, delivery->name, request->name, request->line);
+    struct shape_count *source = &reading->clients->acks_source;
+    *source = (struct shape_count){SHAPE_STATED, .line = key->line};
+    snprintf(source->key, sizeof source->key, "%s", key->name);
+    snprintf(source->file, sizeof source->file, "%s", reading->names_files ? file->path : "");
 }
 
 /* Adds one client of the file. Its keys are in the order of the table, whatever the file's is. */
@@ -122,11 +121,13 @@ static bool add_client(struct client_reading *reading, const struct client_file 
             continue;
         if (!store_key(client, file, key, error))
             return false;
+        if (row->form == WRITTEN_AS_ACKS)
+            record_source_of_acks(reading, file, key);
         strs_add(&found, str("%s = %s (%s)", key->name, key->value, place_of(reading, file, key)));
     }
     strs_add(&reading->found,
              str("a %s with %s", kind->noun, found.count ? strs_and(found) : "default settings"));
-    return check_timeouts(file, kind, error);
+    return kind->bit != FOR_PRODUCER || check_producer_starts(file, error);
 }
 
 /* Returns the value that the model uses instead of the key's, or NULL if they do not differ. */
@@ -148,6 +149,11 @@ static void note_key_if_unused(struct client_reading *reading, const struct clie
         owners |= kafka_name_find(key->name, kinds_of_client[i].part) ? kinds_of_client[i].bit : 0;
     if (owners & key->clients & added)
         return;
+    if (!owners)
+        record_unread_acks(
+            &reading->shape->acks,
+            &(struct occurrence){.word = key->name, .value = key->value, .line = key->line},
+            reading->names_files ? file->path : "");
     const char *usual = value_used_instead(key, key->clients & added), *why = NULL;
     uint64_t hash = name_hash(key->value ? key->value : "");
     if (usual)
@@ -235,6 +241,14 @@ const struct filed_client *filed_client_at(const struct filed_clients *clients, 
         if (strcmp(clients->items[i].part, part) == 0 && index-- == 0)
             return &clients->items[i];
     return NULL;
+}
+
+const char *filed_client_acks(const struct filed_client *producer)
+{
+    for (uint32_t i = 0; i < producer->key_count; i++)
+        if (strcmp(producer->keys[i].key, "acks") == 0 && *producer->keys[i].json != '"')
+            return producer->keys[i].json;
+    return "all";
 }
 
 const char *filed_client_group(const char *group, uint32_t index)

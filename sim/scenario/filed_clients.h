@@ -5,6 +5,7 @@
 
 #include "sim/base/json.h"
 #include "sim/base/str.h"
+#include "sim/config/lookup/shape.h"
 
 enum { FILED_CLIENTS_MAX = 32, FILED_KEYS_MAX = 5 };
 
@@ -22,10 +23,10 @@ struct filed_client {
 struct filed_clients {
     struct filed_client items[FILED_CLIENTS_MAX];
     uint32_t count;
+    struct shape_count acks_source; /* of the last producer that sets it */
 };
 
 struct client_file;
-struct cluster_shape;
 
 /* The state of reading all clients' files of one cluster. */
 struct client_reading {
@@ -51,6 +52,8 @@ uint32_t filed_clients_count(const struct filed_clients *clients, const char *pa
 /* Returns the one at this index among them, or NULL. `clients` may be NULL. */
 const struct filed_client *filed_client_at(const struct filed_clients *clients, const char *part,
                                            uint32_t index);
+/* Returns "0", "1" or "all". */
+const char *filed_client_acks(const struct filed_client *producer);
 /* Returns the group of the consumer that the file at this index makes from one in `group`. */
 const char *filed_client_group(const char *group, uint32_t index);
 

@@ -45,6 +45,11 @@ const char *group_size_key_in(const char *preset, const char *argument)
     return key ? key->name : NULL;
 }
 
+const char *group_size_key_of(const char *preset)
+{
+    return find_key(preset, NULL, 0)->name;
+}
+
 uint32_t group_size_parse(const char *text)
 {
     uint64_t size = text && !text[strspn(text, "0123456789")] ? strtoull(text, NULL, 10) : 0;
@@ -175,8 +180,10 @@ bool group_size_apply(struct json *json, struct json_mark mark, struct cluster_s
     if (!take_own_size(json, servers, &own, error))
         return false;
     if (key && (own.value || (shape && shape->groups.smallest.state)))
-        *key = find_key(preset_in(json), NULL, 0)->name;
+        *key = group_size_key_of(preset_in(json));
     const cJSON *voters = json_member(cluster, "voters");
+    if (shape)
+        shape->groups.unknown.is_overridden = own.value || voters;
     if (own.value && voters) {
         if (own.value < count_nodes(voters))
             put_count(json, own.mark, cluster, "voters", own.value);

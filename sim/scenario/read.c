@@ -455,6 +455,8 @@ bool scenario_read(struct scenario *scenario, const char *file, const struct set
               scenario_tree(&json, scenario->file, settings, &deployed, error) &&
               bind_scenario(scenario, &json, error);
     scenario->deployed = deployed.summary.data;
+    scenario->unknown_facts = deployed.unknown.data;
+    text_close(&deployed.settings);
     scenario->deployed_is_empty = deployed.is_empty;
     scenario->group_size_key = deployed.group_size_key;
     if (scenario->deployed) {
@@ -531,6 +533,7 @@ void scenario_close(struct scenario *scenario)
     free(scenario->description);
     free(scenario->preset);
     free(scenario->deployed);
+    free(scenario->unknown_facts);
     free(scenario->deployed_shape);
     free(scenario->deployed_values);
     *scenario = (struct scenario){0};

@@ -1,5 +1,6 @@
 #include "sim/scenario/samples.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -46,6 +47,15 @@ static bool parse_sample_list(struct reader *reader, const cJSON *value, char *t
     return true;
 }
 
+/* Returns the value of the scenario's key, such as "rtt", that a distribution is part of. */
+static const cJSON *outside_mixtures(const struct json *json, const cJSON *distribution)
+{
+    while (distribution != json->root &&
+           (!distribution->string || strcmp(distribution->string, "mixture") == 0))
+        distribution = json_parent(json, distribution);
+    return distribution;
+}
+
 /* Reads the optional "column" and "unit" keys next to "empirical". Also finds which scenario key,
  * such as "rtt", the distribution is for. */
 static bool read_column_and_unit(struct reader *reader, const cJSON *distribution,
@@ -66,9 +76,7 @@ static bool read_column_and_unit(struct reader *reader, const cJSON *distributio
     }
     const cJSON *column = json_member(distribution, "column"),
                 *unit = json_member(distribution, "unit");
-    while (distribution != reader->json->root &&
-           (!distribution->string || strcmp(distribution->string, "mixture") == 0))
-        distribution = json_parent(reader->json, distribution);
+    distribution = outside_mixtures(reader->json, distribution);
     file->wanted.key = distribution->string ? distribution->string : "delay";
     file->wanted.subject = is_one_of("rtt latency", distribution->string) ? SAMPLES_OF_NETWORK
                            : is_one_of("fsync", distribution->string)     ? SAMPLES_OF_DISK
@@ -134,14 +142,29 @@ bool bind_samples(struct reader *reader, const cJSON *value, struct distribution
 
 /* ---- embedding ---- */
 
+/* Gives the links that ping measured its loss, unless they have their own. A ping fails if either
+ * of its two packets is lost. Returns a clause that says what is simulated. */
+static const char *add_measured_loss(struct json *json, const cJSON *distribution,
+                                     const struct sample_file *file)
+{
+    if (!file->lost || file->wanted.subject != SAMPLES_OF_NETWORK)
+        return "";
+    cJSON *links = json_parent(json, outside_mixtures(json, distribution));
+    if (json_member(links, "loss"))
+        return ", but the scenario's \"loss\" is used";
+    double loss = 1 - sqrt((double)file->count / (double)(file->count + file->lost));
+    json_add(json, links, "loss", cJSON_CreateRaw(str("%.6f", loss)), distribution);
+    return str(", so the loss is %.2g %% each way", 100 * loss);
+}
+
 /* Returns warnings about skipped or doubtful samples. */
-static const char *sample_warnings(const struct sample_file *file)
+static const char *sample_warnings(const struct sample_file *file, const char *loss)
 {
     return SENTENCES(
         IF(file->empty, "Skipped %s.", str_counted(file->empty, "empty cell")),
         IF(file->duplicates, "Skipped %s.", str_counted(file->duplicates, "duplicate")),
-        IF(file->lost, "ping lost %s out of %s; set network.loss to simulate this.",
-           str_counted(file->lost, "packet"), str_count(file->lost + file->count)),
+        IF(file->lost, "ping lost %s out of %s%s.", str_counted(file->lost, "packet"),
+           str_count(file->lost + file->count), loss),
         IF(file->bounds, "Used the upper bound for %s such as \"time<1ms\".",
            str_counted(file->bounds, "time")),
         IF(file->is_cut, "Skipped the last line, which is cut off."),
@@ -174,8 +197,9 @@ static size_t embed_sample_file(struct json *json, cJSON *distribution, const cJ
         struct json_mark mark = json->marks[name->valueint];
         cJSON *value = cJSON_CreateObject();
         cJSON_AddStringToObject(value, "samples", text_of(&text));
-        measurement_attach_source(value, name->valuestring, file.column_name,
-                                  sample_warnings(&file));
+        measurement_attach_source(
+            value, name->valuestring, file.column_name,
+            sample_warnings(&file, add_measured_loss(json, distribution, &file)));
         cJSON_ReplaceItemInObjectCaseSensitive(distribution, "empirical", value);
         json_adopt(json, value, &mark);
         cJSON_DeleteItemFromObjectCaseSensitive(distribution, "column");

@@ -600,7 +600,7 @@ static bool apply_for_preset_in(struct other_presets *others, const cJSON *objec
                            "the cluster's settings do not fit this preset: %s", why.text);
     if (ok && raft_in(&copy))
         cJSON_AddItemToObject(others->results, preset->name, copy_raft_keys(&copy));
-    text_close(&deployed.summary);
+    deployed_file_close(&deployed);
     json_close(&copy);
     return ok;
 }
@@ -651,7 +651,7 @@ static bool apply_all(struct json *json, struct application application,
         keep_differing_results(json, others.results);
     cJSON_Delete(others.results);
     json_close(&others.original);
-    text_close(&own.summary);
+    deployed_file_close(&own);
     return ok;
 }
 
@@ -667,7 +667,7 @@ bool settings_apply_and_read(struct json *json, const struct settings *settings,
     bool ok =
         apply_all(json, (struct application){settings, .reads_file = true}, &deployed, error) &&
         (!deployed.is_empty || refuse(error, "%.500s", text_of(&deployed.summary)));
-    text_close(&deployed.summary);
+    deployed_file_close(&deployed);
     return ok && histograms_embed(json, error);
 }
 

@@ -6,6 +6,7 @@
 #include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/document.h"
 
 struct new_flags {
     struct cluster_flags cluster;
@@ -100,29 +101,18 @@ static bool follow_file(struct cluster_spec *cluster_spec, const struct cluster_
     return true;
 }
 
-/* The user may believe that every size came from the file. */
-static void print_assumed_sizes(const struct cluster_spec *given)
-{
-    const struct {
-        enum spec_property property;
-        uint64_t count;
-        const char *noun, *flag;
-    } sizes[] = {{SPEC_VOTERS, given->nodes, given->brokers ? "controller" : "voter", "--nodes"},
-                 {SPEC_BROKERS, given->brokers, "broker", "--brokers"},
-                 {SPEC_REPLICAS, given->replicas, "replica", "--replicas"}};
-    for (size_t i = 0; i < countof(sizes); i++)
-        if (sizes[i].count && given->origins[sizes[i].property].kind == SPEC_ASSUMED)
-            fprintf(stderr, "raftsim new: assumed %s (%s): the settings do not say.\n",
-                    short_counted(sizes[i].count, sizes[i].noun).text, sizes[i].flag);
-}
-
 static void print_settings_note(const struct cluster_spec *cluster_spec,
                                 const struct cluster_fault *row)
 {
-    fprintf(stderr, "raftsim new: settings from %s\n", cluster_spec->settings_summary);
+    fprintf(stderr, "raftsim new: settings from %s\n", cluster_spec->settings_read);
+    struct doc doc = doc_terminal();
+    print_table_of_facts(cluster_spec, &doc);
+    doc_write(&doc, stderr);
     if (cluster_spec->contradiction)
         fprintf(stderr, "raftsim new: %s\n", cluster_spec->contradiction);
-    print_assumed_sizes(cluster_spec);
+    const char *unknown = describe_unknown_facts(cluster_spec, NULL);
+    if (*unknown)
+        fprintf(stderr, "raftsim new: assumed what the settings do not give: %s.\n", unknown);
     if (!cluster_spec->follows) {
         fputs("The values were copied: the scenario does not read that file again.\n"
               "To refer to the file instead, add --follow.\n",
@@ -150,10 +140,13 @@ static bool print_scenario(const struct new_flags *given, struct cluster_spec *c
     if (given->cluster.metrics && !cluster_spec->brokers && !given->fault &&
         !leader_changes_read(given->cluster.metrics, &cluster_spec->changes, error))
         return false;
+    /* A standard fault uses the brokers' defaults, as in `test`. */
+    const struct cluster_spec written = cluster_with_topic(
+        cluster_spec, given->fault ? NULL : find_declared_topic(cluster_spec, EXAMPLE_TOPIC));
     struct cluster_fault row;
     struct text text = {0};
     bool ok = find_standard_fault(cluster_spec, given->fault, &row, error) &&
-              write_fault_scenario(&text, cluster_spec, &row, SCENARIO_TO_EDIT, error);
+              write_fault_scenario(&text, &written, &row, SCENARIO_TO_EDIT, error);
     if (ok)
         fputs(text_of(&text), stdout);
     text_close(&text);

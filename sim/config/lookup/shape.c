@@ -32,34 +32,33 @@ const char *describe_stated_value(size_t part, const struct shape_count *count)
                 has_value ? count_or_role_mode(part, count->value) : missing);
 }
 
-static const char *describe_size(size_t part, const struct shape_count *count)
-{
-    const char *name = shape_part_names[part];
-    if (count->state == SHAPE_UNREADABLE)
-        return str("cannot tell the %s: %s (%s) %s", name, count->key, line_of(count), count->why);
-    bool singular = count->value == 1 && part != SHAPE_COMBINED;
-    const char *source = count->state == SHAPE_DEFAULT
-                             ? str("%s is not set", count->key)
-                             : str("%s, %s%s", count->key, line_of(count),
-                                   IF(*count->why, ", which %s", count->why));
-    return str("%s %.*s (%s)%s", describe_stated_value(part, count), (int)strlen(name) - singular,
-               name, source,
-               IF(count->is_overridden, ", but the scenario has %s%s",
-                  count_or_role_mode(part, count->simulated), IF(part == SHAPE_COMBINED, " ones")));
-}
-
 static const char *key_and_line(const struct shape_count *count)
 {
     return JOIN(", ", count->key, line_of(count));
 }
 
-static const char *describe_source(const struct shape_count *count)
+const char *describe_count_source(const struct shape_count *count)
 {
-    return count->state == SHAPE_DEFAULT ? str("%s is not set", count->key) : key_and_line(count);
+    if (count->state == SHAPE_DEFAULT)
+        return str("%s is not set", count->key);
+    if (count->state == SHAPE_UNREADABLE)
+        return count->line ? str("%s (%s) %s", count->key, line_of(count), count->why) : count->why;
+    return JOIN(", which ", key_and_line(count), count->why);
 }
 
-/* Returns "" if no group is known to differ from the list of servers. */
-static const char *describe_smallest_group(const struct cluster_shape *shape)
+const char *describe_filed_count(size_t part, const struct shape_count *count)
+{
+    const char *name = shape_part_names[part];
+    if (count->state == SHAPE_UNREADABLE)
+        return str("cannot tell the %s: %s", name, describe_count_source(count));
+    bool singular = count->value == 1 && part != SHAPE_COMBINED && part != SHAPE_MIN_ISR;
+    return str("%s %.*s (%s)%s", describe_stated_value(part, count), (int)strlen(name) - singular,
+               name, describe_count_source(count),
+               IF(count->is_overridden, ", but the scenario has %s%s",
+                  count_or_role_mode(part, count->simulated), IF(part == SHAPE_COMBINED, " ones")));
+}
+
+const char *describe_smallest_group(const struct cluster_shape *shape)
 {
     const struct shape_groups *groups = &shape->groups;
     const struct shape_count *size = &groups->smallest, *voters = &shape->facts[SHAPE_VOTERS];
@@ -68,10 +67,10 @@ static const char *describe_smallest_group(const struct cluster_shape *shape)
         return "";
     const char *source = JOIN(
         ": ", JOIN(", ", groups->name, IF(groups->count > 1, "the smallest of %u", groups->count)),
-        JOIN(", which ", describe_source(size), size->why));
+        describe_count_source(size));
     const char *cluster = groups->given_servers ? str_counted(servers, "given server")
                                                 : str("%s (%s)", str_counted(servers, "server"),
-                                                      describe_source(&groups->servers));
+                                                      describe_count_source(&groups->servers));
     uint32_t fitting = servers && servers < size->value ? servers : size->value;
     const char *scenario = IF(voters->is_overridden && voters->simulated != fitting,
                               ", but the scenario has %u", voters->simulated);
@@ -89,18 +88,37 @@ void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
         const struct shape_count *count = &shape->facts[part];
         if (count->state && !(part == SHAPE_VOTERS && *group && shape_count_is_known(count)))
-            text_add(text, "; %s", describe_size(part, count));
+            text_add(text, "; %s", describe_filed_count(part, count));
     }
 }
 
-static const char *describe_topic(const struct shape_topic *topic)
+const char *describe_topic_names(const struct shape_topic *topic)
+{
+    return str("%s%s", str_escaped(topic->name),
+               IF(topic->count > 1, " and %u more", topic->count - 1));
+}
+
+const char *describe_topic_sizes(const struct shape_topic *topic)
 {
     const char *replicas = topic->replicas.value
                                ? str_counted(topic->replicas.value, "replica")
                                : str("%s replicas", topic->replicas.state ? "unknown" : "default");
-    return str("topic %s%s: %s%s (%s)", str_escaped(topic->name),
-               IF(topic->count > 1, " and %u more", topic->count - 1), replicas,
-               IF(topic->min_isr, ", min ISR %u", topic->min_isr), key_and_line(&topic->replicas));
+    return str("%s%s", replicas, IF(topic->min_isr, ", min ISR %u", topic->min_isr));
+}
+
+const struct shape_topic *shape_find_topic(const struct cluster_shape *shape, const char *name)
+{
+    const struct shape_topic *found = NULL;
+    uint32_t hash = (uint32_t)name_hash(name);
+    /* Of several declarations, the one with the fewest replicas counts. */
+    for (uint32_t i = 0; i < shape->topic_name_count; i++) {
+        const struct shape_topic *topic = &shape->topics[shape->topic_names[i].kind];
+        if (shape->topic_names[i].hash == hash &&
+            (!found || !found->replicas.state ||
+             (topic->replicas.state && topic->replicas.value < found->replicas.value)))
+            found = topic;
+    }
+    return found;
 }
 
 uint32_t count_voters_with_role(const struct voter_roles *roles, uint64_t voters,
@@ -152,7 +170,8 @@ void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct te
 {
     describe_roles(&shape->roles, text);
     for (uint32_t i = 0; i < shape->topic_count; i++)
-        text_add(text, "; %s", describe_topic(&shape->topics[i]));
+        text_add(text, "; topic %s: %s (%s)", describe_topic_names(&shape->topics[i]),
+                 describe_topic_sizes(&shape->topics[i]), key_and_line(&shape->topics[i].replicas));
     for (size_t role = 0; role < SHAPE_ROLES; role++) {
         uint32_t together = shape->together[role].value;
         if (shape->lose_disks[role].value)

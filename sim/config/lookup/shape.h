@@ -255,6 +255,16 @@ static inline uint64_t shape_voters_among(const struct cluster_shape *shape, uin
 
 /* Returns words such as "3", "at least 2" or "unknown". */
 const char *describe_stated_value(size_t part, const struct shape_count *count);
+/* Returns words such as "initial-cluster, line 4", or why the count is unreadable. */
+const char *describe_count_source(const struct shape_count *count);
+/* Returns words such as "3 voters (initial-cluster, line 4)". */
+const char *describe_filed_count(size_t part, const struct shape_count *count);
+/* Likewise, or "" if no group is known to differ from the list of servers. */
+const char *describe_smallest_group(const struct cluster_shape *shape);
+const char *describe_topic_names(const struct shape_topic *topic);
+const char *describe_topic_sizes(const struct shape_topic *topic);
+/* Returns the kind of the declared topic of this name, or NULL. */
+const struct shape_topic *shape_find_topic(const struct cluster_shape *shape, const char *name);
 /* Appends the numbers of voters, brokers, zones and replicas with their sources, as in "; 3 voters
  * (initial-cluster, line 4)". Leaves out min.insync.replicas and offsets.topic.replication.factor,
  * because they are listed as settings. */

@@ -592,6 +592,14 @@ static void choose_by_objectives(struct design_comparison *all, const struct ran
     strs_add(&all->verdict, strs_join(others, " "));
 }
 
+static bool has_unknown_facts(const struct design_comparison *all)
+{
+    for (size_t i = 0; i < all->count; i++)
+        if (*describe_missing_facts(all->designs[i].cluster))
+            return true;
+    return false;
+}
+
 void judge_designs(struct design_comparison *all)
 {
     static const char *(*const parts[])(const struct ranking *, size_t) = {
@@ -603,6 +611,8 @@ void judge_designs(struct design_comparison *all)
         return;
     }
     const struct ranking ranking = rank_designs(all);
+    if (has_unknown_facts(all))
+        strs_add(&all->verdict, "A design may not be your cluster: its settings lack a fact.");
     if (all->has_objectives)
         choose_by_objectives(all, &ranking);
     strs_add(&all->verdict, describe_base(&ranking));
@@ -625,7 +635,7 @@ enum verdict designs_gate(const struct design_comparison *all)
     if (!all->complete)
         return VERDICT_UNDECIDED;
     if (!all->has_objectives || all->chosen)
-        return VERDICT_PASS;
+        return !all->chosen && has_unknown_facts(all) ? VERDICT_UNDECIDED : VERDICT_PASS;
     for (const struct design *one = all->designs; one < all->designs + all->count; one++)
         if (!one->missed.count)
             return VERDICT_UNDECIDED;

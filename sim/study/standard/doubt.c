@@ -7,29 +7,6 @@
 #include "sim/study/standard/compare.h"
 #include "sim/study/standard/parts.h"
 
-/* The user may believe that every size came from the file. Omits the sizes that `newer`, which may
- * be NULL, leaves assumed too. Returns "" if there are none. */
-static const char *describe_assumed_sizes(const struct cluster_spec *cluster,
-                                          const struct cluster_spec *newer)
-{
-    const struct {
-        enum spec_property property;
-        bool applies;
-        const char *words;
-    } parts[] = {{SPEC_VOTERS, !cluster->brokers, "the number of voters (--nodes)"},
-                 {SPEC_VOTERS, cluster->brokers > 0, "the number of controllers (--nodes)"},
-                 {SPEC_BROKERS, cluster->brokers > 0, "the number of brokers (--brokers)"},
-                 {SPEC_REPLICAS, cluster->brokers > 0,
-                  "your topics' replication factor (--replicas; Kafka's default is 1)"}};
-    struct strs sizes = {0};
-    for (size_t i = 0; i < countof(parts); i++)
-        if (parts[i].applies && cluster->origins[parts[i].property].kind == SPEC_ASSUMED &&
-            !(newer && newer->origins[parts[i].property].kind == SPEC_ASSUMED))
-            strs_add(&sizes, parts[i].words);
-    return IF(sizes.count, "%s settings file does not give %s%s.", newer ? "A's" : "The",
-              strs_join(sizes, ", nor "), IF(newer, ", so B may have shrunk the cluster"));
-}
-
 const char *why_partitions_untested(const struct cluster_spec *cluster)
 {
     return IF(cluster->preset->elector && !cluster->brokers,
@@ -38,9 +15,11 @@ const char *why_partitions_untested(const struct cluster_spec *cluster)
 
 void add_doubt_about_old_sizes(struct fault_comparison *all)
 {
-    const char *assumed = describe_assumed_sizes(all->clusters[0], all->clusters[1]);
-    all->lacks_old_size = *assumed != 0;
-    all->b->doubt.reason = SENTENCES(all->b->doubt.reason, assumed);
+    const char *unknown = describe_unknown_facts(all->clusters[0], all->clusters[1]);
+    all->lacks_old_size = *unknown != 0;
+    all->b->doubt.reason =
+        SENTENCES(all->b->doubt.reason,
+                  IF(*unknown, "A's settings file does not give %s, so B may be weaker.", unknown));
     if (all->lacks_old_size)
         all->b->doubt.forbids_pass |= all->b->strict || all->request.needs_sizes;
 }
@@ -85,16 +64,26 @@ const char *describe_quorum_doubt(const struct cluster_spec *cluster,
                result);
 }
 
-struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict)
+const char *describe_missing_facts(const struct cluster_spec *cluster)
+{
+    const char *unknown = describe_unknown_facts(cluster, NULL);
+    return SENTENCES(
+        IF(*unknown, "The settings file does not give %s.", unknown),
+        IF(cluster->unknown_facts, "%s.", str_capital(cluster->unknown_facts)),
+        IF(cluster->unread_topic,
+           "Topic %s was not tested, because its replicas (--replicas) or min ISR are unknown.",
+           str_escaped(cluster->unread_topic)));
+}
+
+struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict,
+                                        bool is_gate)
 {
     const char *contradiction = cluster->contradiction;
     bool is_unsettled = contradiction && !cluster->flag_overrides_contradiction;
-    const char *reason = SENTENCES(
-        contradiction ? with_full_stop(contradiction) : "",
-        cluster->file && !is_unsettled ? describe_assumed_sizes(cluster, NULL) : "",
-        IF(cluster->unread_topic,
-           "Topic %s was not tested, because its replicas (--replicas) or min ISR are unknown.",
-           str_escaped(cluster->unread_topic)),
-        cluster->shape ? describe_unsimulated_inputs(cluster->shape) : "");
-    return (struct cluster_doubt){reason, .forbids_pass = is_unsettled || (strict && *reason)};
+    const char *missing = is_unsettled ? "" : describe_missing_facts(cluster);
+    const char *reason =
+        SENTENCES(contradiction ? with_full_stop(contradiction) : "", missing,
+                  cluster->shape ? describe_unsimulated_inputs(cluster->shape) : "");
+    return (struct cluster_doubt){reason, .forbids_pass = is_unsettled || (*missing && !is_gate) ||
+                                                          (strict && *reason)};
 }

@@ -200,7 +200,8 @@ bool standard_faults_open(struct standard *standard, const struct cluster_spec *
                                                        "until_repaired", "recovery.max_ms"}}};
     standard->end = standard->rows + count;
     bool ok = collect_setting_overrides(standard, error);
-    standard->doubt = find_cluster_doubt(cluster, standard->strict || request->needs_sizes);
+    standard->doubt =
+        find_cluster_doubt(cluster, standard->strict || request->needs_sizes, request->is_gate);
     for (size_t i = 0; ok && i < count; i++) {
         standard->rows[i].fault = faults[i];
         ok = open_row(standard, &standard->rows[i], error);

@@ -71,6 +71,7 @@ struct standard_request {
     uint64_t first_seed, runs; /* if `runs` is 0, each row has its own number */
     uint32_t jobs;
     bool needs_sizes; /* an assumed size forbids a pass, even if `settings` lack --strict */
+    bool is_gate;     /* the cluster is one side of a change */
     bool of_design;   /* the rows are those of list_design_faults */
 };
 
@@ -93,6 +94,8 @@ struct standard {
     struct strs change_flags; /* `changes` as shell flags, without --objective */
 };
 
+/* Returns sentences that name the unknown facts and how to give them, or "". */
+const char *describe_missing_facts(const struct cluster_spec *cluster);
 /* Returns "survived", "weakness", "failed", "undecided" or "not tested". */
 const char *standard_verdict_name(enum standard_verdict verdict);
 uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict);

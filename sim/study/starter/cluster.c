@@ -1,10 +1,6 @@
-#include <inttypes.h>
-#include <stdio.h>
-
 #include "raft/membership.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/standbys.h"
-#include "sim/study/starter/client.h"
 #include "sim/study/starter/described.h"
 
 uint64_t count_spec_voters(const struct cluster_spec *given)
@@ -141,6 +137,15 @@ struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
     return changed;
 }
 
+const struct spec_topic *find_declared_topic(const struct cluster_spec *given, const char *name)
+{
+    const struct shape_topic *declared = given->file ? shape_find_topic(given->shape, name) : NULL;
+    for (uint32_t i = 0; declared && i < given->topic_count; i++)
+        if (given->topics[i].kinds & 1U << (declared - given->shape->topics))
+            return &given->topics[i];
+    return NULL;
+}
+
 struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
                                              const struct cluster_spec *other)
 {
@@ -154,123 +159,4 @@ struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
     changed.clients = other->clients;
     changed.settings_source = other->settings_source;
     return changed;
-}
-
-static const char *describe_zones(const struct zones *zones)
-{
-    struct strs names = {0};
-    for (uint64_t zone = 0; zone < zones->count; zone++)
-        strs_add(&names, zones->names[zone]);
-    return names.count ? strs_join(names, ", ") : "none";
-}
-
-static const char *describe_round_trip(const struct cluster_spec *given)
-{
-    const struct zones *zones = &given->zones;
-    return str(
-        "%s%s",
-        IF(zones->shortest_ns < zones->longest_ns, "%s to ", str_duration(zones->shortest_ns)),
-        given->rtt ? "as measured" : str_duration(zones->longest_ns));
-}
-
-/* Returns how the timers differ from the preset's, or "the defaults of PRESET". */
-static const char *describe_timers(const struct cluster_spec *given)
-{
-    const char *changes =
-        given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED
-            ? ""
-            : system_describe_changes(given->preset->name, NULL, &given->setup.options);
-    return *changes ? changes : str("the defaults of %s", given->preset->name);
-}
-
-static const char *storage_text(const struct cluster_spec *given)
-{
-    if (!given->voters_lose_disks)
-        return given->brokers_lose_disks ? "ephemeral on brokers" : "persistent";
-    return given->brokers && !given->brokers_lose_disks ? "ephemeral on controllers" : "ephemeral";
-}
-
-static const char *describe_shared_failures(const struct cluster_spec *given)
-{
-    uint64_t voters = given->voters_together, brokers = given->brokers_together;
-    const char *together = JOIN(" or ", voters > 1 ? str_counted(voters, "voter") : "",
-                                brokers > 1 ? str_counted(brokers, "broker") : "");
-    return *together ? together : "1";
-}
-
-const char *describe_spec_roles(const struct cluster_spec *given)
-{
-    if (!given->source)
-        return describe_voter_roles(&given->roles, given->nodes);
-    struct strs roles = {0};
-    for (uint64_t i = 0; i < min_u64(given->nodes, VOTER_ROLES_MAX); i++) {
-        const cJSON *name = json_member(given->source->names, str("n%" PRIu64, i + 1));
-        if (name && given->roles.of[i] != VOTER_PLAIN)
-            strs_add(&roles, str("%s %s", name->valuestring,
-                                 given->roles.of[i] == VOTER_ARBITER   ? "is an arbiter"
-                                 : given->roles.of[i] == VOTER_DELAYED ? "is delayed"
-                                                                       : "never leads"));
-    }
-    return strs_join(roles, ", ");
-}
-
-size_t list_spec_properties(const struct cluster_spec *given,
-                            struct spec_value properties[SPEC_PROPERTIES])
-{
-    const char *roles = describe_spec_roles(given);
-    struct {
-        const char *name, *value;
-        uint64_t number;
-    } all[SPEC_PROPERTIES] = {
-        [SPEC_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
-        [SPEC_BROKERS] = {"brokers", .number = given->brokers},
-        [SPEC_REPLICAS] = {"replicas", .number = given->replicas},
-        [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
-        [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
-        [SPEC_ZONES] = {"zones", .value = describe_zones(&given->zones)},
-        [SPEC_STORAGE] = {"disks", .value = storage_text(given)},
-        [SPEC_TOGETHER] = {"down at once", .value = describe_shared_failures(given)},
-        [SPEC_RTT] = {"round trip", .value = describe_round_trip(given)},
-        [SPEC_DISK] = {"disk sync", .value = given->fsync ? "as measured" : "1 to 4 ms"},
-        [SPEC_TIMERS] = {"timers", .value = describe_timers(given)},
-        [SPEC_CLIENT] = {"client", .value = describe_client(given)},
-        [SPEC_ROLES] = {"roles", .value = *roles ? roles : NULL},
-    };
-    if (given->source)
-        all[SPEC_DISK].value = given->source->disk;
-    if (has_counts_per_zone(given)) {
-        all[SPEC_VOTERS].value = describe_counts_per_zone(given, SPEC_VOTERS);
-        all[SPEC_BROKERS].value =
-            given->brokers ? describe_counts_per_zone(given, SPEC_BROKERS) : NULL;
-    }
-    if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
-        all[SPEC_TIMERS].name = "other timers";
-    if (count_spec_voters(given) < given->nodes)
-        all[SPEC_VOTERS].name = "voters and stand-bys";
-    if (given->combined && given->nodes <= given->brokers)
-        all[SPEC_VOTERS].name = "combined controllers";
-    size_t count = 0;
-    for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
-        const char *value = all[i].value;
-        if (!value && all[i].number)
-            value = str("%" PRIu64, all[i].number);
-        if (!value)
-            continue;
-        struct spec_value *fact = &properties[count++];
-        *fact = (struct spec_value){i, all[i].name, .origin = given->origins[i]};
-        sentence_copy(fact->value, value);
-    }
-    return count;
-}
-
-const char *spec_origin_text(const struct spec_origin *origin)
-{
-    const struct shape_count *fact = origin->unclear;
-    const char *place = str("%s%s", origin->kind == SPEC_ASSUMED ? "assumed" : origin->source,
-                            IF(origin->line, ":%u", origin->line));
-    if (!fact)
-        return str_escaped(place);
-    return str_escaped(str("%s: %s (%s%s%u) %s", place, fact->key, fact->file,
-                           *fact->file ? ":" : "line ", fact->line,
-                           fact->state == SHAPE_AT_LEAST ? "gives only a lower bound" : fact->why));
 }

@@ -311,6 +311,7 @@ bool describe_cluster(struct described_cluster *cluster, const struct scenario *
     spec_source_read(&cluster->source, scenario, &at.unused);
     at.origin = (struct spec_origin){SPEC_FROM_FILE, .source = cluster->source.file};
     spec->settings_summary = scenario->deployed ? str("%s", scenario->deployed) : NULL;
+    spec->unknown_facts = scenario->unknown_facts ? str("%s", scenario->unknown_facts) : NULL;
     take_model(&at);
     if (!take_sizes(&at) || !take_zones(&at) || !name_nodes(&at) || !take_clients(&at) ||
         (spec->brokers && !describe_topics(cluster, scenario, error)))

@@ -121,8 +121,8 @@ static void plan_latency(struct fault_plan *plan)
     const char *times = str("\"every\": {\"uniform\": [\"300ms\", \"700ms\"]}, \"from\": \"%s\"",
                             duration_write(plan->warm_ns).text);
     const char *writer = given->brokers
-                             ? str("\"produce\": {\"topic\": \"orders\", %s%s}", times,
-                                   keys_of_first_producer(given))
+                             ? str("\"produce\": {\"topic\": \"%s\", %s%s}",
+                                   name_of_topic(plan->given), times, keys_of_first_producer(given))
                              : str("\"propose\": {%s, \"ask\": \"leader\"}, \"timeout\": \"%s\"%s",
                                    times, duration_write(client_deadline_ns(given)).text,
                                    IF(*leader, ", \"endpoints\": %s", leader));

@@ -49,8 +49,19 @@ static struct kafka_times compute_scenario_times(const struct fault_plan *plan)
 
 /* ---- topics and clients ---- */
 
+const char *name_of_topic(const struct cluster_spec *given)
+{
+    const struct spec_topic *declared = find_declared_topic(given, EXAMPLE_TOPIC);
+    bool differs =
+        declared && (declared->replicas != given->replicas || declared->min_isr != given->min_isr);
+    return differs ? "other-" EXAMPLE_TOPIC : EXAMPLE_TOPIC;
+}
+
 /* The first broker leads this partition, and also coordinates the consumer's group. */
-#define BROKER "\"partition-leader:orders/0\""
+static const char *first_broker(const struct fault_plan *plan)
+{
+    return str("\"partition-leader:%s/0\"", name_of_topic(plan->given));
+}
 
 enum topic_position { ORDERS_POSITION, OFFSETS_POSITION };
 
@@ -200,8 +211,8 @@ static const char *keys_of_client(const struct filed_client *client)
 
 static const char *producer_json(const struct cluster_spec *given, uint64_t from_ns, uint32_t index)
 {
-    return str("{\"produce\": {\"topic\": \"orders\", \"every\": \"100ms\", \"from\": \"%s\"%s}}",
-               duration_write(from_ns).text,
+    return str("{\"produce\": {\"topic\": \"%s\", \"every\": \"100ms\", \"from\": \"%s\"%s}}",
+               name_of_topic(given), duration_write(from_ns).text,
                keys_of_client(inlined_client(given, "produce", index)));
 }
 
@@ -239,7 +250,7 @@ static void add_elector_and_producer(struct fault_plan *plan, uint64_t from_ns)
 void add_orders_topic_and_elector(struct fault_plan *plan)
 {
     text_add(&plan->keys, "  \"topics\": [\n");
-    begin_topic_json(plan, "orders", plan->given->brokers, SPEC_REPLICAS);
+    begin_topic_json(plan, name_of_topic(plan->given), plan->given->brokers, SPEC_REPLICAS);
     add_elector(plan);
 }
 
@@ -256,16 +267,17 @@ void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
                                : find_partition_led_by_b1(given, OFFSETS_POSITION).partition;
     uint64_t offsets_partitions = max_u64(given->brokers, coordinated + 1);
     text_add(text, "  \"topics\": [\n");
-    begin_topic_json(plan, "orders", given->brokers, SPEC_REPLICAS);
+    begin_topic_json(plan, name_of_topic(plan->given), given->brokers, SPEC_REPLICAS);
     text_add(text, "},\n");
     begin_topic_json(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
     add_elector_and_producer(plan, from_ns);
     const char *group = group_name_for_partition(coordinated, offsets_partitions);
     for (uint32_t i = 0; i == 0 || inlined_client(given, "consume", i); i++) {
         text_add(text,
-                 ",\n    {\"consume\": {\"topic\": \"orders\", \"group\": \"%s\", "
+                 ",\n    {\"consume\": {\"topic\": \"%s\", \"group\": \"%s\", "
                  "\"from\": \"%s\"%s}%s}",
-                 filed_client_group(group, i), duration_write(from_ns - JOIN_NS).text,
+                 name_of_topic(given), filed_client_group(group, i),
+                 duration_write(from_ns - JOIN_NS).text,
                  keys_of_client(inlined_client(given, "consume", i)), consumer_keys);
         if (i == 0)
             add_further_producers(plan, from_ns);
@@ -296,8 +308,8 @@ static void plan_brief_crash(struct fault_plan *plan)
     text_add(&plan->description, THE_BROKER "crashes");
     add_workload_and_open_timeline(plan, up_ns, "");
     plan_begin_timeline_entry(&plan->keys, begin_ns, plan->timing.broker_heartbeat_ns);
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": " BROKER ", \"for\": \"%s\"}\n  ],\n",
-             duration_write(for_ns).text);
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": %s, \"for\": \"%s\"}\n  ],\n",
+             first_broker(plan), duration_write(for_ns).text);
     suggest_limits_for_crash(plan);
     plan->end_ns = begin_ns + for_ns + at.rejoin_ns;
     /* Run longer if brokers are also controllers, because the crash may then break the controller
@@ -329,19 +341,20 @@ static void suggest_limits_for_silence(struct fault_plan *plan)
 
 static void plan_crash(struct fault_plan *plan)
 {
-    plan_broker_fault(plan, "crashes", "\"crash\", \"node\": " BROKER, "");
+    plan_broker_fault(plan, "crashes", str("\"crash\", \"node\": %s", first_broker(plan)), "");
     suggest_limits_for_crash(plan);
 }
 
 static void plan_power_loss(struct fault_plan *plan)
 {
-    plan_broker_fault(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
+    plan_broker_fault(plan, "loses power",
+                      str("\"crash\", \"node\": %s, \"power\": true", first_broker(plan)), "");
     suggest_limits_for_silence(plan);
 }
 
 static void plan_pause(struct fault_plan *plan)
 {
-    plan_broker_fault(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
+    plan_broker_fault(plan, "pauses", str("\"pause\", \"node\": %s", first_broker(plan)), "");
     suggest_limits_for_silence(plan);
 }
 
@@ -350,7 +363,7 @@ static void plan_pause(struct fault_plan *plan)
 static void plan_network_partition(struct fault_plan *plan)
 {
     plan_broker_fault(plan, "is cut off from all other nodes",
-                      "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
+                      str("\"partition\", \"sides\": [[%s], [\"others\"]]", first_broker(plan)),
                       plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
     suggest_limits_for_silence(plan);
     plan->churns = plan->given->combined && !plan->given->setup.options.raft.pre_vote;
@@ -359,12 +372,13 @@ static void plan_network_partition(struct fault_plan *plan)
 static void plan_one_way_cut(struct fault_plan *plan)
 {
     plan_broker_fault(plan, "receives nothing from other nodes, but still answers clients",
-                      "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
+                      str("\"cut\", \"from\": \"others\", \"to\": %s", first_broker(plan)), "");
 }
 
 static void plan_hung_disk(struct fault_plan *plan)
 {
-    plan_broker_fault(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
+    plan_broker_fault(plan, "has a hung disk",
+                      str("\"disk-stall\", \"node\": %s", first_broker(plan)), "");
 }
 
 /* ---- faults of one partition's replicas ---- */
@@ -374,7 +388,7 @@ static void plan_hung_disk(struct fault_plan *plan)
 static void begin_replica_fault(struct fault_plan *plan, const char *action, uint32_t replica)
 {
     text_add(&plan->keys, "  \"topics\": [\n");
-    begin_topic_json(plan, "orders", 1, SPEC_REPLICAS);
+    begin_topic_json(plan, name_of_topic(plan->given), 1, SPEC_REPLICAS);
     add_elector_and_producer(plan, plan->warm_ns);
     add_further_producers(plan, plan->warm_ns);
     text_add(&plan->keys, "\n  ],\n  \"timeline\": [\n");

@@ -132,6 +132,8 @@ void plan_begin_standard_entry(struct fault_plan *plan);
 void add_client_and_begin_timeline(struct fault_plan *plan);
 void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
                                     const char *consumer_keys);
+/* Returns EXAMPLE_TOPIC, unless the files declare a topic of that name with other values. */
+const char *name_of_topic(const struct cluster_spec *given);
 void add_orders_topic_and_elector(struct fault_plan *plan);
 /* Returns the keys that the user's files give the producer, each as `, "key": value`. */
 const char *keys_of_first_producer(const struct cluster_spec *given);

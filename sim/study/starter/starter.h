@@ -29,6 +29,8 @@ enum spec_property {
     SPEC_DISK,
     SPEC_TIMERS,
     SPEC_CLIENT,
+    SPEC_VERSION, /* this and the next are listed only with --settings */
+    SPEC_ACKS,
     SPEC_ROLES, /* listed only if a voter has one, and so must follow all that are always listed */
     SPEC_FIRST_START, /* only list_tested_properties lists this and the next two */
     SPEC_ROLL,
@@ -38,11 +40,10 @@ enum spec_property {
 
 struct spec_origin {
     enum { SPEC_ASSUMED, SPEC_FROM_FLAG, SPEC_FROM_FILE } kind;
-    const char *source; /* the flag or the unescaped path; NULL if assumed */
-    uint32_t line;      /* 0 if the value has no single line */
-    /* Set if the value is assumed because the settings file gave only a bound or an unreadable
-     * value. Otherwise NULL. */
-    const struct shape_count *unclear;
+    const char *source;   /* the flag or the unescaped path; NULL if assumed */
+    uint32_t line;        /* 0 if the value has no single line */
+    const char *evidence; /* what the settings files say about the value, escaped; or NULL */
+    const char *needs;    /* if the fact is unknown, the flag that gives it; otherwise NULL */
 };
 
 #define SPEC_DEFAULT_RTT_NS (2 * NS_PER_MS)
@@ -92,40 +93,29 @@ struct cluster_spec {
     /* For Kafka: the topic and elector options from --settings, as JSON objects. May be NULL. */
     const cJSON *topic, *elector;
     const struct filed_clients *clients; /* from --settings, or NULL */
+    const char *acks;                    /* from --set, or NULL */
     const cJSON *objectives;             /* from --objective, or NULL */
     enum client_routing client;          /* from --client, or as a user's library needs it */
     uint64_t client_timeout_ns;          /* from --client-timeout, or 0 */
     struct spec_origin origins[SPEC_PROPERTIES];
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
+    const char *settings_read;    /* the part of that about timers and other settings */
+    const char *unknown_facts;    /* of a scenario that describes the cluster, or NULL */
     const char *image; /* the part of that about the servers' image; empty or NULL if none */
     const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
     /* If a scenario describes the cluster, these give its names, network and disks, and the
      * settings of its servers and clients (described.h). Otherwise they are NULL. */
     const struct spec_source *source, *settings_source;
 
-    /* Only `raftsim new` sets these. */
-    bool follows;     /* the scenario refers to `file` instead of copying its values */
-    const char *name; /* if NULL, it is named after preset and fault */
+    /* Only `raftsim new` uses these. */
+    const char *assumed_group; /* the key for the size of a Raft group, if that is unknown */
+    bool follows;              /* the scenario refers to `file` instead of copying its values */
+    const char *name;          /* if NULL, it is named after preset and fault */
     /* Leader changes from a real cluster's --metrics. If there are any, the scenario is a long run
      * without faults, which tests whether the measured disks and network alone cause as many. */
     struct leader_changes changes;
 };
-
-/* One property of the cluster, formatted for display. */
-struct spec_value {
-    enum spec_property property;
-    const char *name;          /* for example "voters" */
-    char value[SENTENCE_SIZE]; /* for example "3" */
-    struct spec_origin origin;
-};
-/* Lists the cluster's properties, such as voters and zones, with their values and origins.
- * Returns their number. */
-size_t list_spec_properties(const struct cluster_spec *given,
-                            struct spec_value properties[SPEC_PROPERTIES]);
-/* Returns where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
- * file gave an unusable value, also says why. */
-const char *spec_origin_text(const struct spec_origin *origin);
 
 /* Returns a cluster of the same system with default settings and the default network. It has enough
  * voters, brokers and replicas to survive the loss of one node or zone. Every fault that applies to
@@ -145,6 +135,9 @@ struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
 /* Returns `given` with the replicas and min ISR of these topics, or unchanged for NULL. */
 struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
                                        const struct spec_topic *topic);
+#define EXAMPLE_TOPIC "orders"
+/* Returns the kind of topics that includes the one of this name, or NULL. */
+const struct spec_topic *find_declared_topic(const struct cluster_spec *given, const char *name);
 /* A node that is both a broker and a controller counts once. */
 uint64_t count_all_nodes(const struct cluster_spec *given);
 /* Returns which voters never lead, or "". */
@@ -157,6 +150,30 @@ bool has_pre_vote_by_default(const struct cluster_spec *given);
 uint64_t count_dispensable_voters(const struct cluster_spec *given);
 /* Returns a sentence if arbiters make writes stop while a leader can still be elected, or "". */
 const char *describe_majority_writes(const struct cluster_spec *given);
+
+/* ---- its facts (facts.c) ---- */
+
+/* One property of the cluster, formatted for display. */
+struct spec_value {
+    enum spec_property property;
+    const char *name;          /* for example "voters" */
+    char value[SENTENCE_SIZE]; /* for example "3" */
+    struct spec_origin origin;
+};
+/* Lists the cluster's properties, such as voters and zones, with their values and origins.
+ * Returns their number. */
+size_t list_spec_properties(const struct cluster_spec *given,
+                            struct spec_value properties[SPEC_PROPERTIES]);
+/* Returns where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". */
+const char *spec_origin_text(const struct spec_origin *origin);
+struct doc;
+/* Prints nothing without --settings. */
+void print_table_of_facts(const struct cluster_spec *given, struct doc *doc);
+bool is_in_table_of_facts(const struct cluster_spec *given, enum spec_property property);
+/* Returns words such as "the number of voters (--nodes)", or "". Omits the facts that are also
+ * unknown in `except`, which may be NULL. */
+const char *describe_unknown_facts(const struct cluster_spec *given,
+                                   const struct cluster_spec *except);
 
 /* ---- the zone of each node (placement.c) ---- */
 

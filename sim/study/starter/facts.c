@@ -1,0 +1,203 @@
+/* Lists what is known about a cluster. Each fact is read from a file, given by a flag or the
+ * scenario, or else assumed. If a verdict may not rest on the assumption, the fact is unknown. */
+#include <inttypes.h>
+
+#include "sim/scenario/bind.h"
+#include "sim/show/grid.h"
+#include "sim/study/starter/client.h"
+#include "sim/study/starter/described.h"
+
+static const char *describe_zones(const struct zones *zones)
+{
+    struct strs names = {0};
+    for (uint64_t zone = 0; zone < zones->count; zone++)
+        strs_add(&names, zones->names[zone]);
+    return names.count ? strs_join(names, ", ") : "none";
+}
+
+static const char *describe_round_trip(const struct cluster_spec *given)
+{
+    const struct zones *zones = &given->zones;
+    return str(
+        "%s%s",
+        IF(zones->shortest_ns < zones->longest_ns, "%s to ", str_duration(zones->shortest_ns)),
+        given->rtt ? "as measured" : str_duration(zones->longest_ns));
+}
+
+/* Returns how the timers differ from the preset's, or "the defaults of PRESET". */
+static const char *describe_timers(const struct cluster_spec *given)
+{
+    const char *changes =
+        given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED
+            ? ""
+            : system_describe_changes(given->preset->name, NULL, &given->setup.options);
+    return *changes ? changes : str("the defaults of %s", given->preset->name);
+}
+
+static const char *storage_text(const struct cluster_spec *given)
+{
+    if (!given->voters_lose_disks)
+        return given->brokers_lose_disks ? "ephemeral on brokers" : "persistent";
+    return given->brokers && !given->brokers_lose_disks ? "ephemeral on controllers" : "ephemeral";
+}
+
+static const char *describe_shared_failures(const struct cluster_spec *given)
+{
+    uint64_t voters = given->voters_together, brokers = given->brokers_together;
+    const char *together = JOIN(" or ", voters > 1 ? str_counted(voters, "voter") : "",
+                                brokers > 1 ? str_counted(brokers, "broker") : "");
+    return *together ? together : "1";
+}
+
+const char *describe_spec_roles(const struct cluster_spec *given)
+{
+    if (!given->source)
+        return describe_voter_roles(&given->roles, given->nodes);
+    struct strs roles = {0};
+    for (uint64_t i = 0; i < min_u64(given->nodes, VOTER_ROLES_MAX); i++) {
+        const cJSON *name = json_member(given->source->names, str("n%" PRIu64, i + 1));
+        if (name && given->roles.of[i] != VOTER_PLAIN)
+            strs_add(&roles, str("%s %s", name->valuestring,
+                                 given->roles.of[i] == VOTER_ARBITER   ? "is an arbiter"
+                                 : given->roles.of[i] == VOTER_DELAYED ? "is delayed"
+                                                                       : "never leads"));
+    }
+    return strs_join(roles, ", ");
+}
+
+static const char *describe_version(const struct cluster_spec *given)
+{
+    return given->version ? given->version : given->preset->name;
+}
+
+static const char *describe_acks(const struct cluster_spec *given)
+{
+    struct strs values = {0};
+    const struct filed_client *producer;
+    for (uint32_t i = 0; (producer = filed_client_at(given->clients, "produce", i)); i++)
+        strs_add_once(&values, filed_client_acks(producer));
+    return given->acks ? given->acks : values.count ? strs_and(values) : "all";
+}
+
+size_t list_spec_properties(const struct cluster_spec *given,
+                            struct spec_value properties[SPEC_PROPERTIES])
+{
+    const char *roles = describe_spec_roles(given);
+    struct {
+        const char *name, *value;
+        uint64_t number;
+    } all[SPEC_PROPERTIES] = {
+        [SPEC_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
+        [SPEC_BROKERS] = {"brokers", .number = given->brokers},
+        [SPEC_REPLICAS] = {"replicas", .number = given->replicas},
+        [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
+        [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
+        [SPEC_ZONES] = {"zones", .value = describe_zones(&given->zones)},
+        [SPEC_STORAGE] = {"disks", .value = storage_text(given)},
+        [SPEC_TOGETHER] = {"down at once", .value = describe_shared_failures(given)},
+        [SPEC_RTT] = {"round trip", .value = describe_round_trip(given)},
+        [SPEC_DISK] = {"disk sync", .value = given->fsync ? "as measured" : "1 to 4 ms"},
+        [SPEC_TIMERS] = {"timers", .value = describe_timers(given)},
+        [SPEC_CLIENT] = {"client", .value = describe_client(given)},
+        [SPEC_VERSION] = {"version", .value = given->file ? describe_version(given) : NULL},
+        [SPEC_ACKS] = {"acks",
+                       .value = given->file && given->brokers ? describe_acks(given) : NULL},
+        [SPEC_ROLES] = {"roles", .value = *roles ? roles : NULL},
+    };
+    if (!*roles && (given->origins[SPEC_ROLES].kind || given->origins[SPEC_ROLES].needs))
+        all[SPEC_ROLES].value = "none";
+    if (given->source)
+        all[SPEC_DISK].value = given->source->disk;
+    if (has_counts_per_zone(given)) {
+        all[SPEC_VOTERS].value = describe_counts_per_zone(given, SPEC_VOTERS);
+        all[SPEC_BROKERS].value =
+            given->brokers ? describe_counts_per_zone(given, SPEC_BROKERS) : NULL;
+    }
+    if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
+        all[SPEC_TIMERS].name = "other timers";
+    if (count_spec_voters(given) < given->nodes)
+        all[SPEC_VOTERS].name = "voters and stand-bys";
+    if (given->combined && given->nodes <= given->brokers)
+        all[SPEC_VOTERS].name = "combined controllers";
+    size_t count = 0;
+    for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
+        const char *value = all[i].value;
+        if (!value && all[i].number)
+            value = str("%" PRIu64, all[i].number);
+        if (!value)
+            continue;
+        struct spec_value *fact = &properties[count++];
+        *fact = (struct spec_value){i, all[i].name, .origin = given->origins[i]};
+        sentence_copy(fact->value, value);
+    }
+    return count;
+}
+
+const char *spec_origin_text(const struct spec_origin *origin)
+{
+    return str_escaped(str("%s%s", origin->kind == SPEC_ASSUMED ? "assumed" : origin->source,
+                           IF(origin->line, ":%u", origin->line)));
+}
+
+/* ---- the table of facts ---- */
+
+static const enum spec_property facts[] = {
+    SPEC_VOTERS,  SPEC_ROLES,   SPEC_BROKERS, SPEC_REPLICAS, SPEC_MIN_ISR, SPEC_OFFSETS_REPLICAS,
+    SPEC_VERSION, SPEC_STORAGE, SPEC_ACKS,    SPEC_ZONES,    SPEC_TOGETHER};
+
+bool is_in_table_of_facts(const struct cluster_spec *given, enum spec_property property)
+{
+    bool is_fact = false;
+    for (size_t i = 0; i < countof(facts); i++)
+        is_fact |= facts[i] == property;
+    /* Most files say nothing about where the servers run. */
+    bool is_optional = property == SPEC_ZONES || property == SPEC_TOGETHER;
+    return given->file && is_fact && (!is_optional || given->origins[property].evidence);
+}
+
+static const char *describe_origin(const struct spec_origin *origin)
+{
+    if (origin->needs)
+        return str("unknown: %s", JOIN("; ", origin->evidence, str("add %s", origin->needs)));
+    if (origin->kind == SPEC_FROM_FLAG)
+        return str("given: %s", JOIN("; ", origin->source, origin->evidence));
+    if (origin->kind == SPEC_FROM_FILE)
+        return str("read: %s", origin->evidence ? origin->evidence : spec_origin_text(origin));
+    return JOIN(": ", "assumed", origin->evidence);
+}
+
+void print_table_of_facts(const struct cluster_spec *given, struct doc *doc)
+{
+    struct grid grid = {.columns = {{"fact"}, {"value"}, {"source"}}};
+    struct spec_value values[SPEC_PROPERTIES];
+    size_t count = list_spec_properties(given, values);
+    for (size_t i = 0; i < countof(facts); i++)
+        for (const struct spec_value *one = values; one < values + count; one++)
+            if (one->property == facts[i] && is_in_table_of_facts(given, one->property))
+                GRID_ROW(&grid, one->name, str("%s", one->value), describe_origin(&one->origin));
+    for (uint32_t i = 0; given->file && i < given->shape->topic_count; i++) {
+        const struct shape_topic *topic = &given->shape->topics[i];
+        bool is_unknown = topic->replicas.state == SHAPE_UNREADABLE;
+        GRID_ROW(&grid, "topic", describe_topic_sizes(topic),
+                 str("%s: %s (%s)", is_unknown ? "unknown" : "read", describe_topic_names(topic),
+                     describe_count_source(&topic->replicas)));
+    }
+    doc_grid(doc, &grid);
+}
+
+const char *describe_unknown_facts(const struct cluster_spec *given,
+                                   const struct cluster_spec *except)
+{
+    const char *const names[SPEC_PROPERTIES] = {
+        [SPEC_VOTERS] = given->brokers ? "the number of controllers" : "the number of voters",
+        [SPEC_REPLICAS] = "your topics' replication factor",
+        [SPEC_ROLES] = "the members' roles",
+        [SPEC_ACKS] = "a producer's acks"};
+    struct strs unknown = {0};
+    for (size_t i = 0; i < countof(facts); i++) {
+        const char *flag = given->origins[facts[i]].needs;
+        if (flag && !(except && except->origins[facts[i]].needs))
+            strs_add(&unknown, str("%s (%s)", names[facts[i]], flag));
+    }
+    return strs_join(unknown, ", nor ");
+}
