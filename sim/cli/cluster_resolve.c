@@ -350,7 +350,7 @@ static void keep_only_group(struct resolved_cluster *cluster, const struct clust
     uint64_t size = find_given_size(flags, changes).value;
     if (size) {
         uint64_t servers = flags->nodes ? flags->nodes : shape_servers(shape)->value;
-        spec->nodes = servers ? min_u64(size, servers) : size;
+        spec->nodes = servers ? shape_group_among(shape, size, servers) : size;
         give_count(cluster, SPEC_VOTERS, SHAPE_VOTERS, find_given_size(flags, changes).key);
         if (shape_count_is_known(voters))
             shape_add_overridden(shape, voters->key, short_count(voters->value).text, voters->line);

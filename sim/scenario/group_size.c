@@ -199,6 +199,8 @@ bool group_size_apply(struct json *json, struct json_mark mark, struct cluster_s
     bool file_wins =
         !own.value || (filed && shape->groups.count && mark.setting && !own.mark.setting);
     uint32_t size = file_wins ? filed : own.value;
+    if (shape && servers)
+        size = (uint32_t)shape_group_among(shape, size, servers);
     if (!size || assigns_roles(json, cluster) || (nodes ? size >= servers : !own.value))
         return true;
     keep_only_group(json, file_wins ? mark : own.mark, cluster,

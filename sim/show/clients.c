@@ -98,7 +98,11 @@ static const char *latencies_text(struct result_time median, struct result_time 
         : isinf(p99.ms)  ? str("median %s, no p99 (over 1 %% failed)", result_time_text(median))
                          : IF(median.known, "median %s, p99 %s", result_time_text(median),
                               result_time_text(p99));
-    return JOIN(", ", percentiles, IF(slowest.known, "slowest %s", result_time_text(slowest)));
+    /* Unfinished requests count in the percentiles, which are also rounded. */
+    bool is_outlasted = isfinite(p99.ms) && p99.ms > 1.05 * slowest.ms;
+    return JOIN(
+        ", ", percentiles,
+        IF(slowest.known, "slowest %s%s", IF(is_outlasted, "success "), result_time_text(slowest)));
 }
 
 static const char *wait_line(const struct results *results)

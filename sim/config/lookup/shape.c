@@ -71,7 +71,7 @@ const char *describe_smallest_group(const struct cluster_shape *shape)
     const char *cluster = groups->given_servers ? str_counted(servers, "given server")
                                                 : str("%s (%s)", str_counted(servers, "server"),
                                                       describe_count_source(&groups->servers));
-    uint32_t fitting = servers && servers < size->value ? servers : size->value;
+    uint32_t fitting = servers ? (uint32_t)shape_voters_among(shape, servers) : size->value;
     const char *scenario = IF(voters->is_overridden && voters->simulated != fitting,
                               ", but the scenario has %u", voters->simulated);
     if (fitting < size->value)
