@@ -80,11 +80,11 @@ holds "  in JUnit either" grep -q 'errors="[1-9]' doubt.xml
 expect "  nor in a comparison with itself" 6 compare_etcd one-pod one-pod
 
 echo 'election-timeout: 1000' >timers.yaml && echo 'election-timeout: 9000' >slow.yaml
-expect "an assumed size is a warning" 0 test_etcd timers
-holds "  that names the flag" judged WARN "(--nodes)"
-expect "  and undecided under --strict" 6 test_etcd timers --strict
-expect "  in a comparison too" 6 compare_etcd timers timers --strict
-expect "  until the flag gives it" 0 test_etcd timers --strict --nodes 3
+expect "an unknown size is undecided" 6 test_etcd timers
+holds "  and the verdict names the flag" judged UNDECIDED "(--nodes)"
+expect "  which settles it" 0 test_etcd timers --strict --nodes 3
+expect "a gate judges a change although both sides lack the size" 0 compare_etcd timers timers
+expect "  unless it is strict" 6 compare_etcd timers timers --strict
 expect "--set changes both sides" 0 compare_etcd timers timers --set network.loss=1%
 expect "  but hides no change in the files" 6 compare_etcd timers slow --set election-timeout=2000
 expect "  nor does the system's own flag" 6 compare_etcd timers slow --election-timeout 2000

@@ -4,7 +4,7 @@
 program=$(realpath "$program")
 cd "$folder" || exit
 
-plan net '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"empirical": "data"}}}'
+plan net '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"empirical": "data"}, "loss": 0}}'
 # Writes the samples file "data", expanding backslash escapes. Arguments: contents.
 write_samples() { printf '%b' "$@" >data; }
 # Runs net.json and prints its trace hash.
@@ -72,7 +72,11 @@ check_samples_read "Linux's ping is read" "$linux" "$(ping_reply_line icmp_seq=1
     'From 192.0.2.1 icmp_seq=2 Destination Host Unreachable\n' "$(ping_reply_line icmp_seq=4 2.00)" "$(ping_reply_line icmp_seq=5 31.25)" \
     '\n--- db ping statistics ---\n6 packets transmitted, 3 received, +1 duplicates, 50% packet loss, time 5007ms\n' \
     'rtt min/avg/max/mdev = 0.500/10.187/31.250/12.396 ms\n'
-tells "lost packets and duplicates are counted" "Skipped 1 duplicate." "ping lost 3 packets out of 6"
+tells "lost packets and duplicates are counted" "Skipped 1 duplicate." "ping lost 3 packets out of 6" 'the scenario'"'"'s "loss" is used'
+expect "a network without a loss of its own" 0 "$program" run net.json --set network.loss=null --set duration=60s
+tells "  loses what ping lost, over the two directions" "29.289 % loss" "so the loss is 29 % each way"
+expect "so does a link" 0 "$program" run net.json --set 'network={"links": [{"from": "n1", "to": "n2", "rtt": {"empirical": "data"}}]}'
+holds "  and only that link" eval 'says "29 % each way" && lacks "% loss"'
 check_samples_read "macOS's ping is read" 'PING db (192.0.2.7): 56 data bytes\n' "$(ping_reply_line icmp_seq=0 0.500)" \
     'Request timeout for icmp_seq 1\nRequest timeout for icmp_seq 2\n' "$(ping_reply_line icmp_seq=1 31.250)" "$(ping_reply_line icmp_seq=3 2.000)"
 tells "a late reply is not lost" "ping lost 1 packet out of 4"
