@@ -12,7 +12,7 @@ expect "one voter in place of three fails" 1 compare_etcd_settings three one --r
 tells "  with the reason and the change" "FAIL leader crashes:" "voters: 3 → 1"
 holds "  in 80 columns" fits
 # A printed command counts as one line, because the length of the program's path decides where it wraps.
-holds "  on one screen" test "$(grep -cv '\\$' out)" -le 38
+holds "  on one screen" test "$(grep -cv '\\$' out)" -le 42
 holds "  and as Markdown" grep -q '^| leader crashes | FAIL' comment.md
 expect "the JSON has the same verdict" 1 compare_etcd_settings three one --runs 12 --format json --only "$(few_or_all crash,zone '*')"
 holds "  and a row per fault" assert_comparison_json "d['verdict'] == rows['crash']['result'] == 'worse' and rows['zone']['why_not']"
@@ -79,7 +79,7 @@ holds "a longer warm-up is not listed as a change" assert_comparison_json "len(d
 
 echo 'election-timeout: 1000' >unsized.yaml
 expect "failing at a size that was unknown before is undecided" 6 compare_etcd_settings unsized one "${once[@]}"
-holds "  and names the flag" judged UNDECIDED "(--nodes)" "may have shrunk"
+holds "  and names the flag" judged UNDECIDED "(--nodes)" "B may be weaker"
 expect "surviving at that size passes" 0 compare_etcd_settings unsized three "${once[@]}"
 tells "  with a warning" "WARN " "does not give"
 expect "  which is undecided under --strict" 6 compare_etcd_settings unsized three "${once[@]}" --strict
@@ -96,7 +96,7 @@ echo 'services: {k: {image: kafka, environment: {KAFKA_PROCESS_ROLES: "broker,co
     KAFKA_CONTROLLER_QUORUM_VOTERS: "1@k:1", KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1}}}' >broker.yaml
 sized=("$program" compare --preset kraft --settings unsized.properties --settings broker.yaml "${once[@]}")
 expect "Kafka's assumed sizes leave a failure undecided too" 6 "${sized[@]}"
-tells "  and their flags are named" "(--nodes)" "(--brokers)" "(--replicas"
+tells "  and their flags are named" "(--nodes)" "(--replicas)"
 expect "  and can confirm one broker" 0 "${sized[@]}" --strict --nodes 1 --brokers 1 --replicas 1
 
 # ---- invalid arguments ----

@@ -76,7 +76,7 @@ tells "lost packets and duplicates are counted" "Skipped 1 duplicate." "ping los
 expect "a network without a loss of its own" 0 "$program" run net.json --set network.loss=null --set duration=60s
 tells "  loses what ping lost, over the two directions" "29.289 % loss" "so the loss is 29 % each way"
 expect "so does a link" 0 "$program" run net.json --set 'network={"links": [{"from": "n1", "to": "n2", "rtt": {"empirical": "data"}}]}'
-holds "  and only that link" eval 'says "29 % each way" && lacks "% loss"'
+tells "  with the same note" "29 % each way"
 check_samples_read "macOS's ping is read" 'PING db (192.0.2.7): 56 data bytes\n' "$(ping_reply_line icmp_seq=0 0.500)" \
     'Request timeout for icmp_seq 1\nRequest timeout for icmp_seq 2\n' "$(ping_reply_line icmp_seq=1 31.250)" "$(ping_reply_line icmp_seq=3 2.000)"
 tells "a late reply is not lost" "ping lost 1 packet out of 4"

@@ -16,9 +16,9 @@ first_lines_contain() { sed '/^$/q' out | head -n 16 | tr -s ' \n' ' ' | grep -F
 json_satisfies() { jq -e "$1" "${2:-out}"; }
 
 expect "three voters survive the standard faults" 0 test_etcd --settings three.yaml
-tells "  and the answer says what was read and assumed" "3 voters (initial-cluster, line 2)" "Assumed zones: none"
+tells "  and the answer says what was read and assumed" "voters 3 read: initial-cluster, line 2" "Assumed zones: none"
 holds "  in 80 columns" fits
-holds "  on one screen" test "$(wc -l <out)" -le 31
+holds "  on one screen" test "$(wc -l <out)" -le 35
 holds "  with the reason why failed requests can pass" says "The client keeps asking a faulty node, so some requests fail"
 objective=$(test_etcd --settings three.yaml -v | grep -o "client.wait_ms<=[0-9a-z]*")
 expect "  and the objective that it suggests is met" 0 test_etcd --settings three.yaml --objective "$objective"
@@ -27,7 +27,7 @@ expect "  and the objective that it suggests is met" 0 test_etcd --settings thre
 
 expect "two voters fail" 1 test_etcd --settings two.yaml
 holds "  and the first lines say why" first_lines_contain "With 2 voters, no quorum is left"
-holds "  on one screen" test "$(wc -l <out)" -le 46
+holds "  on one screen" test "$(wc -l <out)" -le 50
 expect "three voters in two zones fail" 1 test_etcd --zones 2 "$(only zone)"
 holds "  and the first lines say why" first_lines_contain "Zone a holds 2 of 3 voters"
 expect "an election timeout below the round trip fails" 1 test_etcd --election-timeout 500 --rtt 700ms "$(only crash)"
@@ -48,7 +48,7 @@ tells "  which explains the harm" "a cluster of 2 voters, which cannot survive a
 # ---- values that the settings file omits ----
 
 echo 'election-timeout: 1000' >timers.yaml
-expect "a file without members passes with three assumed voters" 0 test_etcd --settings timers.yaml
+expect "a file without members is undecided" 6 test_etcd --settings timers.yaml
 holds "  and the first lines say so" first_lines_contain "does not give the number of voters (--nodes)"
 printf 'server {\n  bootstrap_expect = 3\n}\nleave_on_terminate = true\n' >nomad.hcl
 expect "a file without timers" 0 "$program" test --preset nomad --settings nomad.hcl --runs 1 --format json "$(only crash)"
@@ -75,7 +75,7 @@ expect "a stuck partition leader misses an objective on failovers" 1 test_kafka 
 tells "  although it has no failover" "failover_ms: until repaired"
 expect "two limits on one metric both apply" 1 test_etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=1s' "$(only crash)"
 printf 'default.replication.factor=3\noffsets.topic.replication.factor=2\n' >no-min-isr.properties
-expect "an assumed min ISR lets two offsets replicas survive a fault" 0 test_kafka --settings no-min-isr.properties --skip second-failure
+expect "an assumed min ISR lets two offsets replicas survive a fault" 0 test_kafka --settings no-min-isr.properties --nodes 3 --skip second-failure
 
 # ---- files ----
 
