@@ -1,36 +1,26 @@
 #include "sim/config/lookup/declared_groups.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "sim/base/map.h"
-#include "sim/base/paths.h"
 #include "sim/base/str.h"
+#include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/words.h"
 
 #define QUEUE_SIZE "x-quorum-initial-group-size"
 enum { NATS_REPLICAS_MAX = 5 }; /* StreamMaxReplicas in nats-server */
 
-/* The ways to declare one kind of group. Sources: NACK's resources, the Terraform providers, and
- * the commands of natscli and rpk. */
+/* The ways to declare one kind of group. Sources: NACK's resources and the Terraform providers. */
 static const struct declaration {
     const char *system, *noun;
     const char *kind, *resource; /* in Kubernetes, and in Terraform */
-    const char *tool, *commands; /* as in "nats stream add" */
-    const char *keys, *flags;    /* that give the size */
+    const char *keys;            /* that give the size */
     uint32_t if_omitted;         /* 0 if the cluster's default applies */
-    bool is_consumer;
 } declarations[] = {
-    {"nats", "stream", "Stream", "jetstream_stream", "nats", "stream str s",
-     "num_replicas replicas", "--replicas", .if_omitted = 1},
-    {"nats", "consumer", "Consumer", "jetstream_consumer", "nats", "consumer con c",
-     "num_replicas replicas", "--replicas", .is_consumer = true},
-    {"nats", "bucket", "KeyValue", "jetstream_kv_bucket", "nats", "kv", "replicas", "--replicas",
-     .if_omitted = 1},
-    {"nats", "bucket", "ObjectStore", "jetstream_obj_bucket", "nats", "object obj", "replicas",
-     "--replicas", .if_omitted = 1},
-    {"redpanda", "topic", "Topic", "redpanda_topic kafka_topic", "rpk", "topic",
-     "replicationFactor replication_factor", "--replicas -r", .if_omitted = 0},
+    {"nats", "stream", "Stream", "jetstream_stream", "num_replicas replicas", 1},
+    {"nats", "consumer", "Consumer", "jetstream_consumer", "num_replicas replicas", 0},
+    {"nats", "bucket", "KeyValue", "jetstream_kv_bucket", "replicas", 1},
+    {"nats", "bucket", "ObjectStore", "jetstream_obj_bucket", "replicas", 1},
+    {"redpanda", "topic", "Topic", "redpanda_topic kafka_topic",
+     "replicationFactor replication_factor", 0},
 };
 static const struct declaration *const nats_stream = &declarations[0];
 static const struct declaration *const nats_consumer = &declarations[1];
@@ -41,10 +31,29 @@ void declared_groups_add(struct declared_groups *groups, struct declared_group g
     groups->items[groups->count++] = group;
 }
 
-struct shape_count parse_group_size(const struct outline_walk *walk, const struct occurrence *key)
+bool note_size_typo(struct declared_groups *groups, const char *word, const char *key,
+                    uint32_t line)
 {
-    return is_one_of("0 -1", key->value) ? (struct shape_count){0}
-                                         : parse_setting_as_count(walk, key);
+    if (!is_typo_of(word, key))
+        return false;
+    groups->typo = (struct occurrence){.word = word, .value = key, .line = line};
+    return true;
+}
+
+/* The values 0 and -1 ask for the default, and so give no state. */
+static struct shape_count parse_group_size(const struct outline_walk *walk,
+                                           const struct occurrence *key)
+{
+    if (is_one_of("0 -1", key->value))
+        return (struct shape_count){0};
+    struct shape_count size = parse_setting_as_count(walk, key);
+    const char *why = "";
+    if (is_one_of(walk->program->words, "nats") && size.value > NATS_REPLICAS_MAX)
+        why = str("exceeds NATS's limit of %d", NATS_REPLICAS_MAX);
+    if (is_one_of(walk->program->words, "redpanda") && size.value && size.value % 2 == 0)
+        why = "is even, which Redpanda refuses";
+    size.is_contradiction = *why;
+    return *why ? mark_value_unreadable(size, why) : size;
 }
 
 bool is_scope_active(const struct config_scopes *scopes, uint32_t index)
@@ -55,28 +64,18 @@ bool is_scope_active(const struct config_scopes *scopes, uint32_t index)
     return true;
 }
 
-static const char *name_group(const char *noun, const char *name)
+struct declared_group declare_group(const struct outline_walk *walk, const char *noun,
+                                    const char *name, struct occurrence key, uint32_t if_omitted)
 {
-    return name && *name ? str("%s %.100s", noun, name) : str("a %s", noun);
-}
-
-/* `key` has no word if the declaration at its line omits the size. */
-static struct declared_group declare_group(const struct outline_walk *walk,
-                                           const struct declaration *how, const char *name,
-                                           struct occurrence key)
-{
-    struct declared_group group = {name_group(how->noun, name), .line = key.line,
-                                   .is_consumer = how->is_consumer};
+    struct declared_group group = {"", .line = key.line,
+                                   .is_consumer = is_one_of("consumer", noun)};
+    if (noun)
+        group.name = name && *name ? str("%s %.100s", noun, name) : str("a %s", noun);
     if (key.word)
         group.size = parse_group_size(walk, &key);
-    if (is_one_of("nats", how->system) && group.size.value > NATS_REPLICAS_MAX) {
-        group.size.is_contradiction = true;
-        group.size =
-            mark_value_unreadable(group.size, str("exceeds NATS's limit of %d", NATS_REPLICAS_MAX));
-    }
-    if (!group.size.state && how->if_omitted) {
+    if (!group.size.state && if_omitted) {
         key.word = "default replicas";
-        group.size = count_with_source(&key, how->if_omitted);
+        group.size = count_with_source(&key, if_omitted);
     }
     return group;
 }
@@ -132,82 +131,9 @@ static void find_groups_in_maps(const struct outline_walk *walk, struct declared
             key = (struct occurrence){.word = size->key,
                                       .value = size->kind == ENTRY_TEXT ? word_of(size) : NULL,
                                       .line = size->line};
-        declared_groups_add(groups, declare_group(walk, how, name ? name : scope->name, key));
+        declared_groups_add(groups, declare_group(walk, how->noun, name ? name : scope->name, key,
+                                                  how->if_omitted));
     }
-}
-
-/* ---- commands ---- */
-
-/* Returns the verb of a command such as "nats -s URL stream add", or NULL. */
-static const struct entry *find_verb(const struct entry *words, const struct declaration *how)
-{
-    bool has_tool = false;
-    for (const struct entry *item = words->first; item; item = item->next) {
-        if (has_tool && is_one_of(how->commands, word_of(item)) &&
-            is_one_of("add create new edit update", word_of(item->next)))
-            return item->next;
-        has_tool |= has_word(path_basename(word_of(item)), how->tool);
-    }
-    return NULL;
-}
-
-/* Returns the first word after the verb that is neither a flag nor a flag's value, or NULL. */
-static const char *find_operand(const struct entry *verb)
-{
-    bool is_value = false;
-    for (const struct entry *item = verb->next; item; item = item->next) {
-        const char *word = word_of(item);
-        if (!is_value && !is_flag(word))
-            return word;
-        is_value = is_flag(word) && !strchr(word, '=') &&
-                   !is_one_of("--defaults --ack --force -f --if-not-exists", word);
-    }
-    return NULL;
-}
-
-/* Returns the flag that gives the size. It has no word if there is none. */
-static struct occurrence find_size_flag(const struct entry *verb, const struct declaration *how)
-{
-    for (const struct entry *item = verb->next; item; item = item->next) {
-        const char *word = word_of(item);
-        size_t size = is_flag(word) && word[1] != '-' ? strlen("-r") : strcspn(word, "=");
-        const char *rest = word + size + (word[size] == '=');
-        if (is_among(how->flags, word, size))
-            return (struct occurrence){.word = str("%.*s", (int)size, word),
-                                       .value = word[size] ? rest : word_of(item->next),
-                                       .line = item->line};
-    }
-    return (struct occurrence){.line = verb->line};
-}
-
-static void add_group_of_command(const struct outline_walk *walk, const struct entry *words,
-                                 const struct declaration *how, struct declared_groups *groups)
-{
-    const struct entry *verb = find_verb(words, how);
-    if (!verb)
-        return;
-    struct occurrence flag = find_size_flag(verb, how);
-    bool is_edit = is_one_of("edit update", word_of(verb));
-    if (!flag.word && is_edit)
-        return;
-    const struct declared_group group = declare_group(walk, how, find_operand(verb), flag);
-    if (!flag.word && flag_value(words, "--config"))
-        return; /* that file has the size */
-    for (size_t i = 0; is_edit && i < groups->count; i++)
-        if (strcmp(groups->items[i].name, group.name) == 0) {
-            groups->items[i] = group;
-            return;
-        }
-    declared_groups_add(groups, group);
-}
-
-static void find_groups_in_commands(const struct outline_walk *walk, struct declared_groups *groups)
-{
-    for (size_t i = 0; i < walk->list_count; i++)
-        for (size_t k = 0; k < countof(declarations); k++)
-            if (is_one_of(walk->program->words, declarations[k].system) &&
-                is_scope_active(&walk->scopes, walk->lists[i].scope))
-                add_group_of_command(walk, walk->lists[i].words, &declarations[k], groups);
 }
 
 /* ---- RabbitMQ ---- */
@@ -231,7 +157,8 @@ static void find_quorum_queues(const struct outline_walk *walk, struct declared_
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *key = &walk->occurrences[i];
         bool is_size = is_one_of(QUEUE_SIZE, key->word);
-        bool is_type = is_one_of("x-queue-type type", key->word) && is_one_of("quorum", key->value);
+        bool is_type =
+            is_one_of("x-queue-type type queue_type", key->word) && is_one_of("quorum", key->value);
         if (!is_size && !is_type)
             continue;
         const char *type = entry_text(walk->scopes.items[key->scope].entry, "x-queue-type");
@@ -241,7 +168,8 @@ static void find_quorum_queues(const struct outline_walk *walk, struct declared_
         uint64_t position = *map_put(&positions, index, 0, groups->count);
         const char *name = entry_text(walk->scopes.items[index].entry, "name");
         if (position == groups->count)
-            declared_groups_add(groups, (struct declared_group){.name = name_group("queue", name)});
+            declared_groups_add(groups,
+                                declare_group(walk, "queue", name, (struct occurrence){0}, 0));
         if (is_size)
             groups->items[position].size = parse_group_size(walk, key);
     }
@@ -251,7 +179,6 @@ static void find_quorum_queues(const struct outline_walk *walk, struct declared_
 void find_declared_groups(const struct outline_walk *walk, struct declared_groups *groups)
 {
     find_groups_in_maps(walk, groups);
-    find_groups_in_commands(walk, groups);
     if (is_one_of(walk->program->words, "rabbitmq"))
         find_quorum_queues(walk, groups);
 }

@@ -8,7 +8,7 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
-#include "sim/config/lookup/declared_groups.h"
+#include "sim/config/lookup/group_commands.h"
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/words.h"
 
@@ -22,16 +22,6 @@ static bool is_setting_in_effect(const struct outline_walk *walk, const struct s
     return !key->is_of_one_group && is_scope_active(&walk->scopes, scope) &&
            !(key->is_common_name && (scopes_is_switched_off(&walk->scopes, scope) ||
                                      scopes_find_enclosing(&walk->scopes, scope, SCOPE_TOPIC)));
-}
-
-static bool is_sql_comment(const struct outline_walk *walk, uint32_t line)
-{
-    for (size_t i = 0; i < walk->list_count; i++) {
-        const struct entry *first = walk->lists[i].words->first;
-        if (is_one_of("--", word_of(first)) && first->line == line)
-            return true;
-    }
-    return false;
 }
 
 /* Returns true for a flag or variable of a container that runs something else. A container of any
@@ -56,8 +46,7 @@ bool sets_group_size(const struct outline_walk *walk, const struct clue *clue)
 {
     const struct occurrence *key = &clue->occurrence;
     const struct config_scope *scope = &walk->scopes.items[key->scope];
-    if (!is_setting_in_effect(walk, clue->key, key->scope) || is_for_other_container(walk, clue) ||
-        (key->form == FORM_PAIR && is_sql_comment(walk, key->line)))
+    if (!is_setting_in_effect(walk, clue->key, key->scope) || is_for_other_container(walk, clue))
         return false;
     /* YugabyteDB ignores the replication factor of a keyspace, which also has a class. */
     if (entry_member(scope->entry, "class minReplicas"))
@@ -67,88 +56,32 @@ bool sets_group_size(const struct outline_walk *walk, const struct clue *clue)
     return !key->prefix || key->word[key->prefix - 1] == '.' || starts_with(key->word, "FLAGS_");
 }
 
-/* Finds "config set NAME 3", and "NAME = 3" in SQL. The walk records neither. */
-static void find_setting_in_words(const struct outline_walk *walk, const struct shape_key *key,
-                                  const struct entry *words, struct declared_groups *groups)
+static void find_groups(const struct outline_walk *walk, struct declared_groups *groups)
 {
-    const char *before = "";
-    if (is_one_of("--", word_of(words->first))) /* a comment in SQL */
-        return;
-    for (const struct entry *item = words->first; item; before = word_of(item), item = item->next) {
-        bool has_sign = is_one_of("=", word_of(item->next));
-        if (!is_one_of(key->name, word_of(item)) || !(has_sign || is_one_of("set", before)))
-            continue;
-        const char *value = word_of(has_sign ? item->next->next : item->next);
-        const struct occurrence found = {.word = key->name,
-                                         .value = str("%.*s", (int)strcspn(value, ",;"), value),
-                                         .line = item->line};
-        declared_groups_add(groups,
-                            (struct declared_group){"", .size = parse_group_size(walk, &found)});
-    }
-}
-
-static void find_settings(const struct outline_walk *walk, struct declared_groups *groups)
-{
-    for (size_t i = 0; i < walk->clue_count; i++) {
-        struct occurrence key = walk->clues[i].occurrence;
-        if (walk->clues[i].key->kind != CLUE_GROUP || walk->clues[i].is_ignored)
-            continue;
-        if (key.value && key.form == FORM_PAIR) /* SQL goes on after a comma. */
-            key.value = str("%.*s", (int)strcspn(key.value, ",;"), key.value);
-        declared_groups_add(groups,
-                            (struct declared_group){"", .size = parse_group_size(walk, &key)});
-    }
-    for (size_t k = 0; k < walk->shape_key_count; k++)
-        for (size_t i = 0; walk->shape_keys[k]->kind == CLUE_GROUP && i < walk->list_count; i++)
-            if (!walk->shape_keys[k]->paths &&
-                is_setting_in_effect(walk, walk->shape_keys[k], walk->lists[i].scope))
-                find_setting_in_words(walk, walk->shape_keys[k], walk->lists[i].words, groups);
-}
-
-/* Returns the word that misspells the key where find_setting_in_words would read it, or NULL. */
-static const struct entry *find_typo_in_words(const struct shape_key *key,
-                                              const struct entry *words)
-{
-    const char *before = "";
-    if (is_one_of("--", word_of(words->first)))
-        return NULL;
-    for (const struct entry *item = words->first; item; before = word_of(item), item = item->next)
-        if ((is_one_of("=", word_of(item->next)) || is_one_of("set", before)) &&
-            is_typo_of(word_of(item), key->name))
-            return item;
-    return NULL;
-}
-
-static bool check_group_key_spelling(const struct outline_walk *walk, const struct shape_key *key,
-                                     struct error *error)
-{
-    for (const struct word_list *list = walk->lists; list < walk->lists + walk->list_count;
-         list++) {
-        const struct entry *typo = find_typo_in_words(key, list->words);
-        if (typo && is_setting_in_effect(walk, key, list->scope))
-            return refuse_typo(walk,
-                               &(struct occurrence){.word = word_of(typo), .line = typo->line},
-                               key->name, error);
-    }
-    for (size_t i = 0; key->is_of_one_group && i < walk->occurrence_count; i++) {
-        const struct occurrence *name = &walk->occurrences[i];
-        const struct entry *stream = walk->scopes.items[name->scope].entry;
-        if (name->form == FORM_KEY && is_typo_of(name->word, key->name) &&
-            entry_member(stream, "subjects mirror x-queue-type") &&
-            is_scope_active(&walk->scopes, name->scope))
-            return refuse_typo(walk, name, key->name, error);
-    }
-    return true;
+    for (const struct clue *clue = walk->clues; clue < walk->clues + walk->clue_count; clue++)
+        if (clue->key->kind == CLUE_GROUP && !clue->is_ignored)
+            declared_groups_add(groups, declare_group(walk, NULL, NULL, clue->occurrence, 0));
+    find_declared_groups(walk, groups);
+    read_group_commands(walk, groups);
 }
 
 bool check_group_keys_spelling(const struct outline_walk *walk, struct error *error)
 {
-    for (size_t i = 0; walk->program && i < walk->shape_key_count; i++) {
-        const struct shape_key *key = walk->shape_keys[i];
-        if (key->kind == CLUE_GROUP && !key->paths && !check_group_key_spelling(walk, key, error))
-            return false;
+    struct declared_groups groups = {0};
+    if (!system_has_key_of_kind(walk, CLUE_GROUP))
+        return true;
+    find_groups(walk, &groups);
+    free(groups.items);
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *name = &walk->occurrences[i];
+        if (name->form != FORM_KEY || !is_scope_active(&walk->scopes, name->scope) ||
+            !entry_member(walk->scopes.items[name->scope].entry, "subjects mirror x-queue-type"))
+            continue;
+        for (size_t k = 0; k < walk->shape_key_count; k++)
+            if (walk->shape_keys[k]->is_of_one_group)
+                note_size_typo(&groups, name->word, walk->shape_keys[k]->name, name->line);
     }
-    return true;
+    return !groups.typo.word || refuse_typo(walk, &groups.typo, groups.typo.value, error);
 }
 
 bool counts_one_zone(const struct outline_walk *walk, const struct clue *clue)
@@ -181,35 +114,73 @@ static const struct shape_key *find_main_key(const struct outline_walk *walk)
     return NULL;
 }
 
-/* Returns the size of a group that states none. It has no state if that is unknown. */
-static struct shape_count find_default_size(const struct shape_key *key,
-                                            const struct declared_groups *settings,
-                                            const struct shape_count *servers)
+/* Returns Redpanda's default, or 0 if other files decide it. Its chart and its operator raise the
+ * default to three, given three servers. A server's own file or container leaves it at one. */
+static uint32_t find_default_of_redpanda(const struct outline_walk *walk, uint32_t servers)
 {
-    struct shape_count size = {0};
-    for (size_t i = 0; i < settings->count; i++) {
-        const struct shape_count *one = &settings->items[i].size;
-        if (one->state && (!size.state || one->value < size.value))
-            size = *one;
+    bool has_chart = false, has_file = false, has_container = false, mounts_file = false;
+    for (const struct config_scope *scope = walk->scopes.items;
+         scope < walk->scopes.items + walk->scopes.count; scope++) {
+        has_chart |= entry_member(scope->entry, "statefulset clusterSpec chartRef") != NULL;
+        has_file |= entry_member(scope->entry, "data_directory seed_servers") != NULL;
+        if (scope->kind != SCOPE_PROGRAM || scope->name_kind != NAME_OF_SYSTEM ||
+            has_word(entry_text(scope->entry, "image"), "console connect"))
+            continue;
+        has_container = true;
+        const struct entry *mounts = entry_member(scope->entry, "volumes volumeMounts configs");
+        for (const struct entry *item = mounts ? mounts->first : NULL; item; item = item->next) {
+            const char *target = entry_text(item, "target mountPath");
+            mounts_file |= has_word(target ? target : word_of(item), "etc bootstrap");
+        }
     }
-    if (size.state || !key->by_default ||
-        !(key->is_set_on_servers || shape_count_is_known(servers)))
-        return size;
-    size = count_with_source(&(struct occurrence){.word = key->name},
-                             key->if_omitted ? key->if_omitted : key->by_default);
-    size.state = SHAPE_DEFAULT;
-    return size;
+    if (has_chart)
+        return servers && servers < SMALLEST_REDUNDANT_GROUP ? 1 : SMALLEST_REDUNDANT_GROUP;
+    return has_file || (has_container && !mounts_file);
 }
 
-/* Returns the size of a declared group that states none. */
-static struct shape_count inherit_size(const struct shape_key *key,
-                                       const struct declared_group *group, struct shape_count usual)
+/* Returns the size of a group that states none. */
+static struct shape_count find_default_size(const struct outline_walk *walk,
+                                            const struct declared_groups *all, uint32_t servers)
 {
-    if (usual.state || !group->line)
-        return usual;
-    return mark_value_unreadable(
-        count_with_source(&(struct occurrence){.word = group->name, .line = group->line}, 0),
-        str("depends on %s, which these files do not set", key->name));
+    const struct shape_key *key = find_main_key(walk);
+    struct shape_count size = {0};
+    for (size_t i = 0; i < all->count; i++) {
+        const struct shape_count *one = &all->items[i].size;
+        if (!*all->items[i].name && one->state && (!size.state || one->value < size.value))
+            size = *one;
+    }
+    if (size.state)
+        return size;
+    size = count_with_source(&(struct occurrence){.word = key->name},
+                             is_one_of(walk->program->words, "redpanda")
+                                 ? find_default_of_redpanda(walk, servers)
+                                 : key->by_default);
+    size.state = SHAPE_DEFAULT;
+    return size.value
+               ? size
+               : mark_value_unreadable(
+                     size, str("the files do not set %s, and a %s has one replica by default",
+                               key->name, key->is_of_one_group ? "stream" : "topic"));
+}
+
+/* Gives the default size to the groups that state none, and to those that the files leave out. */
+static void apply_default_size(struct declared_groups *all, struct shape_count usual)
+{
+    bool has_default = true;
+    for (size_t i = 0; i < all->count; i++) {
+        struct declared_group *group = &all->items[i];
+        has_default &= *group->name && (group->keeps_default || group->is_consumer);
+        if (group->size.state || group->is_consumer)
+            continue;
+        group->size = usual;
+        if (usual.state == SHAPE_UNREADABLE && !usual.line && *group->name)
+            group->size = mark_value_unreadable(
+                count_with_source(&(struct occurrence){.word = group->name, .line = group->line},
+                                  0),
+                str("depends on %s, which these files do not set", usual.key));
+    }
+    if (has_default)
+        declared_groups_add(all, (struct declared_group){"", .size = usual});
 }
 
 /* Records a group for comparisons. `seen` numbers the groups that share a name. */
@@ -241,7 +212,7 @@ static struct outliers find_smallest(const struct declared_groups *all, uint32_t
         record_group(groups, group, servers, &seen);
         if (group->is_consumer || !size->state)
             continue;
-        groups->count += size->state != SHAPE_DEFAULT || *group->name;
+        groups->count += size->line || *group->name;
         if (size->state == SHAPE_UNREADABLE) {
             uint64_t hash = outliers.unreadable.hash + size->hash;
             if (!outliers.unreadable.is_contradiction)
@@ -276,28 +247,32 @@ static struct shape_count count_too_few_pods(const struct outline_walk *walk, ui
 }
 
 static struct shape_count choose_voters(const struct shape_key *key, struct shape_count servers,
-                                        struct shape_count smallest, struct outliers outliers)
+                                        struct cluster_shape *shape, struct outliers outliers)
 {
+    const struct shape_count smallest = shape->groups.smallest;
     struct shape_count voters = servers;
     if (servers.is_contradiction)
         return servers;
-    if (shape_count_is_known(&servers) && smallest.state == SHAPE_DEFAULT)
-        voters.value = (uint32_t)min_u64(servers.value, smallest.value);
-    else if (smallest.state == SHAPE_STATED &&
-             (!servers.state || smallest.value <= servers.value ||
-              (!servers.value && smallest.value < SMALLEST_REDUNDANT_GROUP)))
+    if (shape_count_is_known(&servers))
+        voters.value = (uint32_t)shape_voters_among(shape, servers.value);
+    if (smallest.state == SHAPE_STATED
+            ? !servers.state || smallest.value <= servers.value ||
+                  (!servers.value && smallest.value < SMALLEST_REDUNDANT_GROUP)
+            : smallest.value == 1)
         voters = smallest;
     /* A group that one crash stops is a surer result than a doubt about another group. */
-    if (voters.value && voters.value < SMALLEST_REDUNDANT_GROUP)
+    if (shape_count_is_known(&voters) && voters.value < SMALLEST_REDUNDANT_GROUP &&
+        (smallest.state || !outliers.unreadable.is_contradiction))
         return voters;
     if (key->needs_servers && servers.value && outliers.largest.value > servers.value) {
         outliers.largest.is_contradiction = true;
-        return mark_value_unreadable(outliers.largest,
-                                     str("asks for %u replicas, but there are only %u servers",
-                                         outliers.largest.value, servers.value));
+        outliers.unreadable = mark_value_unreadable(
+            outliers.largest, str("asks for %u replicas, but there are only %u servers",
+                                  outliers.largest.value, servers.value));
     }
+    shape->groups.unknown = outliers.unreadable;
     outliers.unreadable.hash += servers.state == SHAPE_UNREADABLE ? servers.hash : 0;
-    return outliers.unreadable.state ? outliers.unreadable : voters;
+    return outliers.unreadable.line ? outliers.unreadable : voters;
 }
 
 void derive_group_size(const struct outline_walk *walk, struct cluster_shape *shape)
@@ -308,20 +283,15 @@ void derive_group_size(const struct outline_walk *walk, struct cluster_shape *sh
     struct shape_groups *groups = &shape->groups;
     struct shape_count deployed = shape->facts[SHAPE_VOTERS];
     struct declared_groups all = {0};
-    find_settings(walk, &all);
-    const struct shape_count usual = find_default_size(key, &all, &deployed);
-    find_declared_groups(walk, &all);
-    if (!all.count)
-        declared_groups_add(&all, (struct declared_group){.name = ""});
-    for (size_t i = 0; i < all.count; i++)
-        if (!all.items[i].size.state && !all.items[i].is_consumer)
-            all.items[i].size = inherit_size(key, &all.items[i], usual);
+    find_groups(walk, &all);
+    apply_default_size(&all, find_default_size(walk, &all, deployed.value));
     const struct outliers outliers = find_smallest(&all, deployed.value, groups);
     free(all.items);
-    if (!deployed.state && groups->smallest.state == SHAPE_STATED)
+    if (!deployed.state)
         deployed = count_too_few_pods(walk, groups->smallest.value);
     groups->by_default = key->by_default;
+    groups->stays_odd = key->stays_odd;
     if (groups->smallest.state)
         groups->servers = deployed;
-    shape->facts[SHAPE_VOTERS] = choose_voters(key, deployed, groups->smallest, outliers);
+    shape->facts[SHAPE_VOTERS] = choose_voters(key, deployed, shape, outliers);
 }

@@ -55,11 +55,11 @@ struct shape_key {
     const char *needs;
     uint32_t if_omitted; /* the servers of a resource that lacks the key, or 0 if unknown */
     bool is_fallback;    /* used only if no other key counts servers with these roles */
-    /* For CLUE_GROUP only. Its `if_omitted` is the size if the files count the servers. */
-    bool is_set_on_servers; /* no other program's file can change the default */
-    bool needs_servers;     /* the system refuses a group with more voters than it has servers */
-    bool is_common_name;    /* other software has a key of this name */
-    bool is_of_one_group;   /* the key belongs to the declaration of a stream or a queue */
+    /* For CLUE_GROUP only: */
+    bool stays_odd;       /* see shape_groups */
+    bool needs_servers;   /* the system refuses a group with more voters than it has servers */
+    bool is_common_name;  /* other software has a key of this name */
+    bool is_of_one_group; /* the key belongs to the declaration of a stream, a queue or a zone */
 };
 
 #endif

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
-#include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/group_commands.h"
 
 /* The keys of one topic. Any may be NULL. */
 struct topic_keys {
@@ -18,9 +18,8 @@ static bool has_name(const struct occurrence *occurrence, const char *name)
     return ends_in_name(occurrence->word, strlen(occurrence->word), name, &prefix) && !prefix;
 }
 
-/* Returns false if there is no room for the topic. */
-static bool add_topic(const struct outline_walk *walk, const struct config_scope *scope,
-                      struct topic_keys keys, struct cluster_shape *shape)
+static struct shape_topic read_topic(const struct outline_walk *walk,
+                                     const struct config_scope *scope, struct topic_keys keys)
 {
     struct shape_topic topic = {.replicas = {.line = scope->line}};
     if (keys.create)
@@ -37,19 +36,28 @@ static bool add_topic(const struct outline_walk *walk, const struct config_scope
         if (min_isr.state == SHAPE_UNREADABLE) /* The topic cannot be tested. */
             topic.replicas = min_isr;
     }
-    snprintf(topic.name, sizeof topic.name, "%s", scope->name ? scope->name : "unnamed");
+    return topic;
+}
+
+static bool add_topic(const struct outline_walk *walk, const char *name, struct shape_topic topic,
+                      struct cluster_shape *shape, struct error *error)
+{
+    snprintf(topic.name, sizeof topic.name, "%s", name ? name : "unnamed");
     uint32_t i = 0;
     while (i < shape->topic_count && (shape->topics[i].replicas.state != topic.replicas.state ||
                                       shape->topics[i].replicas.value != topic.replicas.value ||
                                       shape->topics[i].min_isr != topic.min_isr))
         i++;
     if (i == SHAPE_TOPICS_MAX || shape->topic_name_count == TOPIC_NAMES_MAX)
-        return false;
+        return refuse(
+            error,
+            "%s: raftsim tests at most %d topics, with %d combinations of replicas and min ISR",
+            outline_place(walk->outline, topic.replicas.line), TOPIC_NAMES_MAX, SHAPE_TOPICS_MAX);
     if (i == shape->topic_count)
         shape->topics[shape->topic_count++] = topic;
     shape->topics[i].count++;
     shape->topic_names[shape->topic_name_count++] =
-        (struct topic_name){(uint32_t)name_hash(scope->name ? scope->name : ""), i};
+        (struct topic_name){(uint32_t)name_hash(name ? name : ""), i};
     return true;
 }
 
@@ -89,20 +97,25 @@ bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape 
     bool ok = true;
     for (uint32_t i = 0; ok && i < scopes->count; i++) {
         const struct config_scope *scope = &scopes->items[i];
-        if (scope->kind != SCOPE_TOPIC || scopes_is_switched_off(scopes, i))
+        if (scope->kind != SCOPE_TOPIC || scopes_is_switched_off(scopes, i) ||
+            (scopes->items[scope->parent].kind == SCOPE_COMMAND &&
+             has_word(scopes->items[scope->parent].name, "perf bench benchmark")))
             continue;
         if (!keys[i].replicas)
             keys[i].replicas = inherited_replicas(scopes, keys, i);
         if (!(keys[i].replicas || keys[i].min_isr || keys[i].create ||
               entry_member(scope->entry, "kind")))
             continue;
-        ok =
-            add_topic(walk, scope, keys[i], shape) ||
-            refuse(
-                error,
-                "%s: raftsim tests at most %d topics, with %d combinations of replicas and min ISR",
-                outline_place(walk->outline, scope->line), TOPIC_NAMES_MAX, SHAPE_TOPICS_MAX);
+        ok = add_topic(walk, scope->name, read_topic(walk, scope, keys[i]), shape, error);
     }
+    struct declared_groups groups = {0}; /* from other tools than Kafka's own two */
+    read_group_commands(walk, &groups);
+    for (size_t i = 0; ok && i < groups.count; i++) {
+        struct shape_topic topic = {.replicas = groups.items[i].size};
+        topic.replicas.line = groups.items[i].line;
+        ok = add_topic(walk, strchr(groups.items[i].name, ' ') + 1, topic, shape, error);
+    }
+    free(groups.items);
     free(keys);
     return ok;
 }

@@ -84,6 +84,10 @@ bool image_rule_read_tag(const struct image_rule *rule, const char *repository, 
     const char *rest = version_parse(skip_tag_prefix(rule, tag), version);
     if (!rest || !strchr("-+_.", *rest) || strpbrk(tag, "${}"))
         return false;
+    if (rule->vendor && repository && strstr(repository, str("%s/", rule->vendor))) {
+        const char *row = strstr(rule->vendor_tags, str("%u.%u=", version->major, version->minor));
+        return row && version_parse(strchr(row, '=') + 1, version);
+    }
     bool is_published = repository && has_known_publisher(rule, repository);
     if (!is_published && !version_is_within(*version, rule->from, rule->before))
         return false;

@@ -30,6 +30,8 @@ struct image_rule {
     struct server_version from, before;
     uint32_t majors_ahead; /* how far the tags' major number is ahead of the system's */
     bool has_own_patches;  /* the tags' third number is not the system's */
+    /* A publisher whose tags are its own versions, and what they hold, as in "3.3=4.1.0". */
+    const char *vendor, *vendor_tags;
     /* Keys that give the version without an image, and the sections that have them, such as
      * "/Kafka" for the spec of that resource. */
     const char *keys, *paths;

@@ -1,42 +1,44 @@
-/* Finds the roles that a settings file gives to the voters. */
-#include <ctype.h>
+#include "sim/config/lookup/voter_roles.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
 #include "sim/base/str.h"
-#include "sim/base/suggest.h"
-#include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/declared_groups.h"
+#include "sim/config/lookup/scripts.h"
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/words.h"
 
 /* ---- members ---- */
 
-enum { NO_VOTE = VOTER_ARBITER + 1 };
+enum { NO_VOTE = VOTER_ARBITER + 1, MONGODB_VOTERS_MAX = 7 };
+enum { KEY_PRIORITY, KEY_HIDDEN, KEY_ARBITER, KEY_VOTES }; /* indexes of role_keys */
 
 /* The keys of a member of MongoDB or ClickHouse Keeper. Keeper makes a learner of a server that
- * cannot become leader. A hidden member must have priority 0. */
+ * cannot become leader. */
 static const struct role_key {
     const char *name;
     bool if_on; /* the role applies unless the value is 0 or false; otherwise only then */
     uint8_t role;
 } role_keys[] = {
-    {"priority", false, VOTER_NEVER_LEADS}, {"hidden", true, VOTER_NEVER_LEADS},
-    {"arbiterOnly", true, VOTER_ARBITER},   {"secondaryDelaySecs", true, VOTER_DELAYED},
-    {"slaveDelay", true, VOTER_DELAYED},    {"votes", false, NO_VOTE},
+    {"priority", false, VOTER_NEVER_LEADS},      {"hidden", true, VOTER_NEVER_LEADS},
+    {"arbiterOnly", true, VOTER_ARBITER},        {"votes", false, NO_VOTE},
+    {"secondaryDelaySecs", true, VOTER_DELAYED}, {"slaveDelay", true, VOTER_DELAYED},
     {"can_become_leader", false, NO_VOTE},
 };
 
-/* For each listed member, the key that gives it a role and the line of that key. */
 struct member_list {
     uint32_t count;
     struct member {
-        uint8_t role; /* enum voter_role, or NO_VOTE */
-        struct occurrence source;
+        uint32_t lines[countof(role_keys)]; /* of each key that gives a role, or 0 */
+        const char *host;
+        const char *word; /* what gives the role, if it is not one of those keys */
     } members[VOTER_ROLES_MAX];
-    struct occurrence unread, first_added;
-    struct occurrence typo; /* the first misspelled key */
-    const char *meant;      /* its right spelling */
+    struct occurrence origin;  /* what gives the number of members, unless a clue alone does */
+    struct occurrence unread;  /* what may give a role, but is not understood */
+    struct occurrence unclear; /* likewise for the number of members */
+    struct occurrence typo;    /* a misspelled key; its `value` is the right spelling */
 };
 
 /* Reads true, false or a number, also within NumberInt(). Returns false for anything else. */
@@ -51,45 +53,53 @@ static bool parse_switch(const char *text, bool *is_on)
     return digits || *is_on || is_one_of("false False FALSE", word);
 }
 
+static const struct role_key *find_role_key(const char *word)
+{
+    for (size_t i = 0; word && i < countof(role_keys); i++)
+        if (strcmp(word, role_keys[i].name) == 0)
+            return &role_keys[i];
+    return NULL;
+}
+
 bool is_role_setting(const struct voter_roles *roles, const char *key, const char *value)
 {
     bool is_on;
-    if (!(roles->source.state || roles->non_voters) || !value || !parse_switch(value, &is_on))
-        return false;
+    return (roles->source.state || roles->non_voters) && value && find_role_key(key) &&
+           parse_switch(value, &is_on) && is_on == find_role_key(key)->if_on;
+}
+
+/* Returns the key that gives the member its strongest role, or NULL. */
+static const struct role_key *find_role(const struct member *member)
+{
+    const struct role_key *found = NULL;
     for (size_t i = 0; i < countof(role_keys); i++)
-        if (strcmp(key, role_keys[i].name) == 0)
-            return is_on == role_keys[i].if_on;
-    return false;
+        if (member->lines[i] && (!found || role_keys[i].role > found->role))
+            found = &role_keys[i];
+    return found;
 }
 
-static void apply_key(struct member_list *list, struct member *member, const struct role_key *key,
-                      const char *value, uint32_t line)
+/* `member` is NULL if it is unknown which member has the key. */
+static void apply_key(struct member_list *list, struct member *member, struct occurrence source)
 {
-    const struct occurrence source = {.word = key->name, .value = value, .line = line};
+    const struct role_key *key = find_role_key(source.word);
     bool is_on;
-    if (!parse_switch(value, &is_on))
+    if (key && (!parse_switch(source.value, &is_on) || (!member && is_on == key->if_on)))
         list->unread = source;
-    else if (is_on == key->if_on && key->role > member->role)
-        *member = (struct member){key->role, source};
-    else if (is_on != key->if_on && member->source.word == key->name)
-        *member = (struct member){0};
+    else if (key && member)
+        member->lines[key - role_keys] = is_on == key->if_on ? source.line : 0;
+    /* The servers know no other form of a key, such as "arbiter_only". */
+    for (size_t i = 0, prefix; !key && member && source.word && i < countof(role_keys); i++) {
+        const char *name = role_keys[i].name;
+        if (is_typo_of(source.word, name) ||
+            (ends_in_name(source.word, strlen(source.word), name, &prefix) && !prefix))
+            list->typo =
+                (struct occurrence){.word = source.word, .value = name, .line = source.line};
+    }
 }
 
-/* The servers know no other form of a key, such as "arbiter_only". */
-static bool misspells_role_key(const char *word, const char *name)
+static struct occurrence key_of(const struct entry *entry)
 {
-    size_t prefix;
-    return is_typo_of(word, name) ||
-           (!is_one_of(name, word) && ends_in_name(word, strlen(word), name, &prefix) && !prefix);
-}
-
-static void note_if_misspelled(struct member_list *list, const char *word, uint32_t line)
-{
-    for (size_t i = 0; word && !list->meant && i < countof(role_keys); i++)
-        if (misspells_role_key(word, role_keys[i].name)) {
-            list->typo = (struct occurrence){.word = word, .line = line};
-            list->meant = role_keys[i].name;
-        }
+    return (struct occurrence){.word = entry->key, .value = word_of(entry), .line = entry->line};
 }
 
 /* Members beyond the limit share the last place. So many voters are refused later. */
@@ -99,169 +109,390 @@ static struct member *add_member(struct member_list *list)
     return &list->members[list->count - 1];
 }
 
-static void add_listed_member(struct member_list *list, const struct entry *entry)
+static void apply_keys(struct member_list *list, struct member *member, const struct entry *map)
 {
-    struct member *member = add_member(list);
-    for (const struct role_key *key = role_keys; key < role_keys + countof(role_keys); key++) {
-        const struct entry *value = entry_member(entry, key->name);
-        if (value)
-            apply_key(list, member, key, word_of(value), value->line);
-    }
+    member->host = map->kind == ENTRY_TEXT ? word_of(map) : entry_text(map, "host");
+    for (const struct entry *key = map->first; key; key = key->next)
+        apply_key(list, member, key_of(key));
 }
 
 bool is_listed_voter(const struct entry *entry)
 {
     struct member_list list = {0};
-    add_listed_member(&list, entry);
-    return list.members[0].role != NO_VOTE && (!entry->key || entry->kind == ENTRY_MAP);
+    apply_keys(&list, list.members, entry);
+    const struct role_key *key = find_role(list.members);
+    return (!key || key->role != NO_VOTE) && (!entry->key || entry->kind == ENTRY_MAP);
 }
 
 static uint32_t weigh_roles(const struct member_list *list)
 {
-    uint32_t weight = list->unread.word != NULL;
-    for (uint32_t i = 0; i < list->count; i++)
-        weight += 2U * list->members[i].role;
+    uint32_t weight = 0;
+    for (const struct member *member = list->members; member < list->members + list->count;
+         member++)
+        weight += find_role(member) ? find_role(member)->role : 0;
     return weight;
 }
 
-/* Each server's file may repeat the list. If the lists differ, the one with most roles counts. */
-static void read_member_lists(const struct outline_walk *walk, struct member_list *chosen)
+/* The files may repeat a list. If the lists differ, the one with most roles counts. */
+static void choose_list(struct member_list *chosen, struct member_list *list)
 {
-    for (const struct clue *clue = walk->clues; clue < walk->clues + walk->clue_count; clue++) {
-        if (clue->is_ignored || clue->key->kind != CLUE_MEMBERS)
-            continue;
-        struct member_list list = {0};
-        for (const struct entry *item = clue->occurrence.items; item; item = item->next)
-            if (item->kind == ENTRY_MAP)
-                add_listed_member(&list, item);
-        if (!chosen->count || weigh_roles(&list) > weigh_roles(chosen))
-            *chosen = list;
+    if (chosen->count && list->count && chosen->count != list->count)
+        list->unclear = list->origin.word ? list->origin : chosen->origin;
+    list->unread = list->unread.word ? list->unread : chosen->unread;
+    list->unclear = list->unclear.word ? list->unclear : chosen->unclear;
+    list->typo = list->typo.word ? list->typo : chosen->typo;
+    if (!chosen->count || weigh_roles(list) > weigh_roles(chosen))
+        *chosen = *list;
+    chosen->unread = list->unread;
+    chosen->unclear = list->unclear;
+    chosen->typo = list->typo;
+}
+
+static void read_list(const struct outline *outline, struct member_list *chosen,
+                      const struct entry *items, struct occurrence origin)
+{
+    struct member_list list = {.origin = origin};
+    for (const struct entry *item = items; item; item = item->next) {
+        if (item->kind == ENTRY_MAP || (!origin.word && !item->key))
+            apply_keys(&list, add_member(&list), item);
+        if (item->kind != ENTRY_MAP || outline->conditional[item->line])
+            list.unclear = origin;
     }
+    choose_list(chosen, &list);
 }
 
 /* ---- statements of MongoDB's shell ---- */
 
-/* Looks at each key of `text` that has a number or a boolean. A host's name and port are no key. */
-static void note_typos_in_text(struct member_list *list, const char *text, uint32_t line)
+struct script {
+    struct outline *outline;
+    struct excerpt code;
+    const char *at; /* after the current name */
+    bool in_loop;   /* a loop has begun, and may not have ended */
+};
+
+/* Parses the list or the arguments at script->at, and moves past them. Returns the first item. */
+static const struct entry *parse_items(struct script *script)
 {
-    for (const char *at = text + 1; *text && *at; line += *at++ == '\n') {
-        size_t size = name_size(at);
-        const char *end = at + size, *sign = end + strspn(end, "\"'] ");
-        bool is_whole = strchr("\"'", at[-1]) ? *end == at[-1] : strchr("{,. \t\n", at[-1]) != NULL;
-        bool is_on;
-        if (size && is_whole && (*sign == '=' || (*sign == ':' && at[-1] != '.')) &&
-            parse_switch(sign + 1, &is_on))
-            note_if_misspelled(list, str("%.*s", (int)size, at), line);
+    const char *end = script->at;
+    for (int depth = 0; *end && (depth += !!strchr("([", *end) - !!strchr(")]", *end));)
+        end++;
+    size_t begin = (size_t)(script->at - script->code.text);
+    struct excerpt_builder text = {0};
+    excerpt_add_char(&text, '[', script->code.lines[begin]);
+    excerpt_add_range(&text, script->code, begin + 1, (size_t)(end - script->code.text));
+    script->at = end;
+    struct error ignored;
+    struct parse parse = {script->outline, excerpt_finish(&text, script->outline, 0),
+                          .error = &ignored};
+    const struct entry *list =
+        syntax_parse(&parse, SYNTAX_HCL) ? parse.documents->first->first : NULL;
+    return list ? list->first : NULL;
+}
+
+static struct member *find_host(struct member_list *list, const struct entry *argument)
+{
+    const char *host = *word_of(argument) ? word_of(argument) : entry_text(argument, "host");
+    for (uint32_t i = 0; host && i < list->count; i++)
+        if (is_one_of(host, list->members[i].host) ||
+            is_one_of(str("%s:27017", host), list->members[i].host))
+            return &list->members[i];
+    return NULL;
+}
+
+/* Applies rs.add, rs.addArb, rs.remove or members.push. A script may repeat them. */
+static void apply_call(struct script *script, struct member_list *list, struct occurrence call)
+{
+    bool is_quoted = strchr("\"'{", script->at[1 + strspn(script->at + 1, " \t\n")]);
+    const struct entry *argument = parse_items(script);
+    struct member *member = find_host(list, argument);
+    bool removes = is_one_of("rs.remove", call.word);
+    list->origin = list->origin.word ? list->origin : call;
+    if (!argument || (removes && !member) || script->outline->conditional[call.line]) {
+        list->unclear = call;
+        list->unread = is_one_of("rs.addArb", call.word) ? call : list->unread;
+    } else if (removes) {
+        memmove(member, member + 1,
+                (size_t)(list->members + --list->count - member) * sizeof *member);
+        list->members[list->count] = (struct member){0};
+    } else {
+        list->count += !list->count && starts_with(call.word, "rs."); /* rs.initiate() has one */
+        member = member ? member : add_member(list);
+        apply_keys(list, member, argument);
+        if (is_one_of("rs.addArb", call.word) || is_one_of("true", word_of(argument->next)))
+            *member = (struct member){{[KEY_ARBITER] = call.line}, member->host, call.word};
+        if (script->in_loop && (!is_quoted || !member->host || strpbrk(member->host, "$+[")))
+            list->unclear = call;
     }
 }
 
-/* Applies each "KEY: VALUE" or "KEY = VALUE" of `text` to the member. */
-static void apply_keys_in_text(struct member_list *list, struct member *member, const char *text,
-                               uint32_t line)
+/* Applies "members[N].KEY = VALUE". */
+static void apply_assignment(struct script *script, struct member_list *list, uint32_t line)
 {
-    note_typos_in_text(list, text, line);
-    for (const struct role_key *key = role_keys; key < role_keys + countof(role_keys); key++) {
-        const char *at = strstr(text, key->name);
-        if (!at)
+    char *end;
+    unsigned long position = strtoul(script->at + 1, &end, 10);
+    const char *key = end + strspn(end, "][.\"'"), *value = find_assigned_value(key);
+    if (*end != ']' || position >= list->count || !value)
+        return;
+    list->origin =
+        list->origin.word ? list->origin : (struct occurrence){.word = "members", .line = line};
+    apply_key(list, &list->members[position],
+              (struct occurrence){.word = str("%.*s", (int)name_size(key), key),
+                                  .value = str("%.*s", (int)strcspn(value, ";\n"), value),
+                                  .line = line});
+    script->at = value;
+}
+
+/* Reads the lists if `of_lists`, and otherwise the statements that change them. */
+static void read_script(struct script script, struct member_list *list, bool of_lists)
+{
+    /* An application's documents may have a "priority" too. */
+    bool edits = strstr(script.at, "rs.reconfig") || strstr(script.at, "replSetReconfig") ||
+                 list->unclear.word || (!list->origin.word && strstr(script.at, "nitiate"));
+    for (size_t size; (size = find_next_name(&script.at));) {
+        const char *name = str("%.*s", (int)size, script.at),
+                   *value = find_assigned_value(script.at);
+        const char *dot = strrchr(name, '.'), *last = dot ? dot + 1 : name;
+        struct occurrence key = {.word = last,
+                                 .line = script.code.lines[script.at - script.code.text]};
+        script.at += size;
+        script.in_loop |= is_one_of("for forEach while", last);
+        if (is_one_of("members", last) && value && *value == '[') {
+            script.at = value;
+            const struct entry *items = parse_items(&script);
+            if (of_lists && entry_member(items, "host"))
+                read_list(script.outline, list, items, key);
+            else if (of_lists && items && entry_member(items->next, "host"))
+                list->unclear = key;
+        } else if (of_lists) {
             continue;
-        at += strlen(key->name);
-        at += strspn(at, "\"'] ");
-        if (*at == ':' || (*at == '=' && at[1] != '='))
-            apply_key(list, member, key, at + 1 + strspn(at + 1, " "), line);
+        } else if (*script.at == '(' && (is_one_of("rs.add rs.addArb rs.remove", name) ||
+                                         ends_with(name, "members.push"))) {
+            key.word = starts_with(name, "rs.") ? name : "members.push";
+            apply_call(&script, list, key);
+        } else if (*script.at == '[' && is_one_of("members", last)) {
+            apply_assignment(&script, list, key.line);
+        } else if (edits && strstr(name, "members.") && is_one_of("splice slice pop shift", last)) {
+            list->unclear = key;
+        } else if (value && (edits || !is_one_of("priority hidden votes", last))) {
+            key.value = str("%.*s", (int)strcspn(value, ",;\n"), value);
+            apply_key(list, NULL, key);
+        }
     }
 }
 
-/* Applies rs.add, rs.addArb or an assignment to members[N], if one begins at `at`. */
-static void apply_statement(struct member_list *list, const char *at, uint32_t line)
+/* ---- MongoDB's images, charts and operators ---- */
+
+/* Adds as many members as the key `size` says, or else `by_default`. Those that `cause` adds have
+ * the role of role_keys[key]. */
+static void add_members(struct member_list *list, const struct entry *size, uint32_t by_default,
+                        const struct entry *cause, size_t key)
 {
-    bool adds_arbiter = starts_with(at, "rs.addArb(");
-    if (adds_arbiter || starts_with(at, "rs.add(")) {
-        const char *arguments = str("%.*s", (int)strcspn(at, ")"), at);
-        const char *last = strrchr(arguments, ',');
-        if (!list->first_added.word)
-            list->first_added = (struct occurrence){.word = "rs.add", .line = line};
-        list->count += list->count == 0; /* rs.initiate() without a list has one member */
+    const char *text = size ? word_of(size) : str("%u", by_default);
+    bool is_number = *text && strlen(text) < 3 && !text[strspn(text, "0123456789")];
+    if (!is_number && size)
+        *(cause ? &list->unread : &list->unclear) = key_of(size);
+    for (unsigned long i = is_number ? strtoul(text, NULL, 10) : 0; i > 0; i--) {
         struct member *member = add_member(list);
-        if (adds_arbiter || (last && starts_with(last + 1 + strspn(last + 1, " "), "true")))
-            *member = (struct member){
-                VOTER_ARBITER, {.word = adds_arbiter ? "rs.addArb" : "rs.add", .line = line}};
-        apply_keys_in_text(list, member, arguments, line);
-    } else if (starts_with(at, ".members[")) {
-        const char *index = strchr(at, '[') + 1;
-        const char *statement = str("%.*s", (int)strcspn(index, ";\n"), index);
-        unsigned long position = isdigit((unsigned char)*index) ? strtoul(index, NULL, 10) : ~0UL;
-        struct member unknown = {0};
-        apply_keys_in_text(list, position < list->count ? &list->members[position] : &unknown,
-                           statement, line);
-        if (unknown.role)
-            list->unread = unknown.source;
+        member->lines[key] = member->lines[KEY_PRIORITY] = cause ? cause->line : 0;
+        member->word = cause ? cause->key : NULL;
     }
 }
 
-static void apply_statements(const struct outline *outline, struct member_list *list)
+/* Adds the members of a section such as "arbiter: {enabled: true, size: 1}". */
+static void add_section(struct member_list *list, const struct entry *section, size_t key)
 {
-    for (size_t i = 0; i < outline->source_count; i++) {
-        uint32_t line = outline->sources[i].lines_before + 1;
-        const char *comment_end = NULL;
-        char before = '\n';
-        for (const char *at = outline->sources[i].text; *at; before = *at++, line += before == '\n')
-            if (comment_end)
-                comment_end = starts_with(at, comment_end) ? NULL : comment_end;
-            else if (strchr(" \t\n;", before) && (*at == '#' || starts_with(at, "//")))
-                comment_end = "\n";
-            else if (strchr(" \t\n;", before) && starts_with(at, "/*"))
-                comment_end = "*/";
-            else if (*at == 'r' || *at == '.')
-                apply_statement(list, at, line);
+    const struct entry *enabled = entry_member(section, "enabled");
+    bool is_on = false;
+    if (enabled && !parse_switch(word_of(enabled), &is_on))
+        list->unread = key_of(section);
+    if (is_on)
+        add_members(list, entry_member(section, "size replicaCount"), 1, section, key);
+}
+
+/* Reads Bitnami's chart, which has two members and an arbiter by default; an item of Percona's
+ * "replsets"; or the spec of MongoDB's own operators. */
+static void read_section(const struct outline_walk *walk, const struct config_scope *scope,
+                         struct member_list *chosen)
+{
+    const struct entry *map = scope->entry, *arbiter = entry_member(map, "arbiter");
+    const struct entry *mark = entry_member(map, "architecture type");
+    const struct entry *size = entry_member(map, "replicaCount size members");
+    bool is_chart = mark && is_one_of("architecture", mark->key);
+    if (!is_one_of("replicaset", word_of(mark)) &&
+        !is_one_of("replsets", walk->scopes.items[scope->parent].name))
+        return;
+    if (!is_chart && !*word_of(size))
+        return;
+    struct member_list list = {.origin = key_of(size ? size : mark)};
+    add_members(&list, size, 2, NULL, 0);
+    const struct entry *config = entry_member(map, "memberConfig");
+    config = config ? config->first : NULL;
+    for (uint32_t i = 0; config && i < list.count; i++, config = config->next)
+        apply_keys(&list, &list.members[i], config);
+    add_section(&list, entry_member(map, "hidden"), KEY_HIDDEN);
+    add_section(&list, arbiter, KEY_ARBITER);
+    add_members(&list, entry_member(map, "arbiters"), 0, entry_member(map, "arbiters"),
+                KEY_ARBITER);
+    if (is_chart && !entry_member(arbiter, "enabled"))
+        add_members(&list, NULL, 1, mark, KEY_ARBITER);
+    choose_list(chosen, &list);
+}
+
+/* Reads the services of Bitnami's image, if one of them is the primary. */
+static void read_services(const struct outline_walk *walk, struct member_list *chosen)
+{
+    struct member_list list = {0};
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *key = &walk->occurrences[i];
+        const struct config_scope *service =
+            scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_PROGRAM);
+        if (!is_one_of("MONGODB_REPLICA_SET_MODE", key->word) || !service ||
+            scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_OBJECT))
+            continue;
+        const struct entry cause = {.key = key->word, .line = key->line};
+        const struct entry *size = entry_member(entry_member(service->entry, "deploy"), "replicas");
+        bool is_plain = is_one_of("primary secondary", key->value);
+        if (!is_plain && !is_one_of("arbiter hidden", key->value))
+            list.unread = *key;
+        add_members(&list, size ? size : entry_member(service->entry, "scale"), 1,
+                    is_one_of("arbiter hidden", key->value) ? &cause : NULL,
+                    is_one_of("arbiter", key->value) ? KEY_ARBITER : KEY_HIDDEN);
+        if (is_one_of("primary", key->value))
+            *(list.origin.word ? &list.unclear : &list.origin) = *key;
     }
+    list.count = list.origin.word && list.count > 1 ? list.count : 0;
+    list.origin.word = list.count ? list.origin.word : NULL;
+    choose_list(chosen, &list);
+}
+
+/* Returns true for a key of any other tool that asks for an arbiter. A mere name does not. */
+static bool asks_for_arbiter(const struct outline_walk *walk, const struct occurrence *key)
+{
+    const struct entry *parent = walk->scopes.items[key->scope].entry;
+    const struct entry *section = entry_member(parent, key->word);
+    const char *value = key->items ? entry_text(section, "enabled") : key->value;
+    bool is_on = false, is_switch = false;
+    size_t prefix;
+    if (!is_scope_active(&walk->scopes, key->scope) ||
+        is_one_of("standalone", entry_text(parent, "architecture")))
+        return false;
+    if (has_word(key->word, "mode role") && is_one_of("arbiter", key->value))
+        return true;
+    const struct strs names = STRS("arbiter", "arbiters", "arbiterOnly", "arbiter.enabled");
+    for (size_t i = 0; i < names.count; i++)
+        is_switch |= ends_in_name(key->word, strlen(key->word), names.items[i], &prefix);
+    if (is_one_of("arbiter_at_index", key->word) ||
+        (is_switch && entry_member(section, "podTemplate")))
+        return !is_one_of("null ~", value);
+    return is_switch && value && !strchr(value, ':') &&
+           (parse_switch(value, &is_on) ? is_on
+                                        : is_one_of("yes", value) || (key->items && *value));
 }
 
 /* ---- the whole ---- */
 
-static bool has_statements(const struct outline_walk *walk)
+static bool is_mongodb(const struct outline_walk *walk)
 {
-    return walk->program && is_word_of("mongosh", walk->program->words);
+    return walk->program && is_one_of(walk->program->words, "mongosh");
+}
+
+static void read_members(const struct outline_walk *walk, struct member_list *list)
+{
+    const struct excerpt code =
+        is_mongodb(walk) ? collect_code(walk) : (struct excerpt){.text = ""};
+    const struct script script = {walk->outline, code, .at = code.text};
+    read_script(script, list, true);
+    for (const struct clue *clue = walk->clues; clue < walk->clues + walk->clue_count; clue++)
+        if (!clue->is_ignored && clue->key->kind == CLUE_MEMBERS &&
+            (!list->origin.word || entry_member(clue->occurrence.items, "host")))
+            read_list(walk->outline, list, clue->occurrence.items,
+                      (struct occurrence){.line = clue->occurrence.line});
+    if (!is_mongodb(walk))
+        return;
+    read_services(walk, list);
+    for (uint32_t i = 0; i < walk->scopes.count; i++)
+        if (walk->scopes.items[i].entry && is_scope_active(&walk->scopes, i))
+            read_section(walk, &walk->scopes.items[i], list);
+    read_script(script, list, false);
+    bool has_arbiter = false;
+    for (uint32_t i = 0; i < list->count; i++)
+        has_arbiter |= list->members[i].lines[KEY_ARBITER] != 0;
+    for (size_t i = 0; !has_arbiter && i < walk->occurrence_count; i++)
+        if (asks_for_arbiter(walk, &walk->occurrences[i]))
+            list->unread = walk->occurrences[i];
+}
+
+bool has_member_statement(const struct outline_walk *walk)
+{
+    struct member_list list = {0};
+    if (is_mongodb(walk))
+        read_members(walk, &list);
+    return list.origin.word || list.unread.word || list.unclear.word;
+}
+
+/* Source: the constructor of MemberConfig, and ReplSetConfig::validate. */
+static bool check_as_mongodb(const struct outline *outline, const struct member_list *list,
+                             struct error *error)
+{
+    uint32_t voters = 0;
+    for (const struct member *member = list->members; member < list->members + list->count;
+         member++) {
+        const struct role_key *key = find_role(member);
+        voters += !member->lines[KEY_VOTES];
+        if (!key || (member->lines[KEY_ARBITER] ? !member->lines[KEY_VOTES]
+                                                : member->lines[KEY_PRIORITY] || list->unread.word))
+            continue;
+        return refuse(error, "%s: MongoDB refuses %s",
+                      outline_place_of_word(outline, member->lines[key - role_keys], key->name, 0),
+                      member->lines[KEY_ARBITER]
+                          ? "an arbiter without a vote"
+                          : str("this value of %s unless the member has priority 0", key->name));
+    }
+    const struct occurrence *origin = &list->origin;
+    return voters <= MONGODB_VOTERS_MAX || list->unread.word || list->unclear.word ||
+           refuse(error, "%s: MongoDB allows at most %d voters, but the replica set has %u",
+                  outline_place_of_word(outline, origin->line,
+                                        origin->word ? origin->word : "members", 0),
+                  MONGODB_VOTERS_MAX, voters);
 }
 
 bool check_role_keys_spelling(const struct outline_walk *walk, struct error *error)
 {
     struct member_list list = {0};
-    for (const struct clue *clue = walk->clues; clue < walk->clues + walk->clue_count; clue++) {
-        if (clue->is_ignored || clue->key->kind != CLUE_MEMBERS)
-            continue;
-        for (const struct entry *item = clue->occurrence.items; item; item = item->next)
-            for (const struct entry *key = item->first; key; key = key->next)
-                note_if_misspelled(&list, key->key, key->line);
-    }
-    if (has_statements(walk))
-        apply_statements(walk->outline, &list);
-    return !list.meant || refuse_typo(walk, &list.typo, list.meant, error);
+    read_members(walk, &list);
+    if (list.typo.word)
+        return refuse_typo(walk, &list.typo, list.typo.value, error);
+    return !is_mongodb(walk) || check_as_mongodb(walk->outline, &list, error);
 }
 
 void read_voter_roles(const struct outline_walk *walk, struct cluster_shape *shape)
 {
     struct member_list list = {0};
     struct voter_roles *roles = &shape->roles;
-    read_member_lists(walk, &list);
-    uint32_t listed = list.count, listed_weight = weigh_roles(&list), voters = 0;
-    if (has_statements(walk))
-        apply_statements(walk->outline, &list);
-    for (const struct member *member = list.members; member < list.members + list.count; member++) {
-        roles->non_voters += member->role == NO_VOTE;
-        if (member->role == NO_VOTE)
-            continue;
-        roles->of[voters++] = member->role;
-        if (member->role && !roles->source.state)
-            roles->source = count_with_source(&member->source, 1);
-    }
     struct shape_count *stated = &shape->facts[SHAPE_VOTERS];
-    if (list.count > listed && !stated->state)
-        *stated = count_with_source(&list.first_added, voters);
-    else if (list.count > listed || weigh_roles(&list) != listed_weight)
-        stated->value = shape_count_is_known(stated) ? voters : stated->value;
+    uint32_t voters = 0;
+    read_members(walk, &list);
+    for (const struct member *member = list.members; member < list.members + list.count; member++) {
+        const struct role_key *key = find_role(member);
+        roles->non_voters += key && key->role == NO_VOTE;
+        if (key && key->role == NO_VOTE)
+            continue;
+        roles->of[voters++] = key ? key->role : VOTER_PLAIN;
+        if (key && !roles->source.state)
+            roles->source = count_with_source(
+                &(struct occurrence){.word = member->word ? member->word : key->name,
+                                     .line = member->lines[key - role_keys]},
+                1);
+    }
+    if (list.unclear.word && !stated->is_contradiction)
+        *stated = mark_value_unreadable(count_with_source(&list.unclear, 0),
+                                        "gives members that raftsim cannot count");
+    else if (list.origin.word && !list.unclear.word && stated->value != voters)
+        *stated = count_with_source(&list.origin, voters);
     if (!list.unread.word)
         return;
-    roles->unread = count_with_source(&list.unread, 0);
+    roles->unread = mark_value_unreadable(count_with_source(&list.unread, 0),
+                                          "may give a member a role that raftsim cannot read");
     shape_add_unread(shape, CAUSE_UNREAD, str("a member's %s", list.unread.word),
                      roles->unread.hash);
 }

@@ -22,6 +22,13 @@ const char *word_of(const struct entry *item)
     return item && item->kind == ENTRY_TEXT ? item->value.text : "";
 }
 
+bool is_prose_key(const char *key)
+{
+    return is_one_of("annotations labels managedFields description documentation comment comments "
+                     "help summary message msg notes status nodeSelector matchLabels",
+                     key);
+}
+
 bool is_enabled(const struct entry *section)
 {
     return is_one_of("true", entry_text(section, "enabled"));

@@ -10,6 +10,8 @@ bool is_flag(const char *word);
 bool is_assignment(const char *word);
 /* Returns the item's text, or "" if the item is NULL or is not text. */
 const char *word_of(const struct entry *item);
+/* Returns true for a key, which may be NULL, whose value is only a description or a label. */
+bool is_prose_key(const char *key);
 /* Returns a URL or address without its "user:password@" and its query, for messages. */
 const char *without_login(const char *address);
 /* Quotes an invalid value for a message, up to where another setting or a login may begin. */

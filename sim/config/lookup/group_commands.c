@@ -1,0 +1,265 @@
+#include "sim/config/lookup/group_commands.h"
+
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/str.h"
+#include "sim/config/lookup/scripts.h"
+#include "sim/config/lookup/typos.h"
+#include "sim/config/lookup/words.h"
+
+#define NOT_UNDERSTOOD "may set the number of replicas in a way that raftsim cannot read"
+#define STREAM "stream str st ms s"
+#define CONSUMER "consumer con obs c"
+#define ANY "*"
+#define SWITCHES                                                                                   \
+    "--defaults --ack --force -f --if-not-exists --json -j --trace -v --verbose --compress "       \
+    "--interactive -i --deny-delete --deny-purge --discard-per-subject"
+
+/* The first row that fits applies. Sources: natscli 6d8beb0 (cli/), rpk (pkg/cli/), and the manuals
+ * of the other tools. Each list is separated by spaces. */
+static const struct verb {
+    const char *systems, *tool; /* `tool` is a word of the program's name */
+    const char *words[3];       /* the aliases of each word of the verb */
+    const char *noun;           /* NULL if the verb sets the default of all groups */
+    const char *size;           /* flags; or a key, as in "KEY 3" and "KEY=3" */
+    enum {
+        EDITS,   /* without a size, nothing changes */
+        CREATES, /* without a size, the group has `if_omitted`, or else the cluster's default */
+        HIDES,   /* without a size, the size is unknown */
+        STRANGE  /* with a size, the size is unknown */
+    } effect;
+    uint32_t if_omitted;
+    uint8_t name_at, size_at; /* positions among the operands; a `size_at` of 0 is none */
+    bool keeps_default;
+} verbs[] = {
+    {"nats", "nats", {STREAM, "add create new"}, "stream", "--replicas", CREATES, .if_omitted = 1},
+    {"nats", "nats", {STREAM, "edit update"}, "stream", .size = "--replicas"},
+    {"nats", "nats", {STREAM, "copy cp"}, "stream", "--replicas", .name_at = 1},
+    {"nats", "nats", {STREAM, "restore"}, "stream", "--replicas", .effect = HIDES},
+    {"nats", "nats", {"backup account", "restore"}, "stream", "--replicas", .effect = HIDES},
+    {"nats", "nats", {STREAM, "find query cluster c"}, .noun = "stream"},
+    {"nats", "nats", {CONSUMER, "add create new edit update"}, "consumer", .size = "--replicas"},
+    {"nats", "nats", {"kv", "add new"}, "bucket", "--replicas", CREATES, .if_omitted = 1},
+    {"nats", "nats", {"object obj", "add"}, "bucket", "--replicas", CREATES, .if_omitted = 1},
+    {"nats", "nats", {"kv object obj", "edit"}, "bucket", .size = "--replicas"},
+    {"nats", "nats", {STREAM " kv object obj", ANY}, "stream", "--replicas", .effect = STRANGE},
+    {"redpanda kafka", "rpk", {"topic", "create"}, "topic", "--replicas -r", .effect = CREATES},
+    {"redpanda", "rpk", {"topic", "alter-config"}, "topic", .size = "replication.factor"},
+    {"redpanda", "rpk", {"topic", ANY}, "topic", "--replicas", .effect = STRANGE},
+    {"redpanda",
+     "rpk",
+     {"cluster redpanda", "config", "set"},
+     .size = "default_topic_replications"},
+    {"redpanda", "rpk", {"cluster", "config", "import"}, .effect = HIDES},
+    {"redpanda", "topics", {"--create"}, "topic", "--replication-factor", .effect = CREATES},
+    {"redpanda", "configs", {"--alter"}, "topic", .size = "replication.factor"},
+    {"redpanda kafka", "reassign", {"--execute"}, "topic", .effect = HIDES},
+    {"tikv", "pd ctl", {"config", "set"}, .size = "max-replicas"},
+    {"tikv", "pd ctl", {"config", "placement-rules", "save"}, "rule", .effect = HIDES},
+    {"tikv", "placement", {"rule-bundle", "set save"}, "rule", .effect = HIDES},
+    {"rabbitmq", "queues", {"shrink delete_member"}, "queue", .effect = HIDES},
+    {"cockroach", "cockroach", {"start-single-node"}, .effect = CREATES, .if_omitted = 1},
+    {"yugabyte", "admin", {"modify_placement_info"}, .effect = HIDES, .size_at = 1},
+    {"yugabyte", "admin", {"modify_table_placement_info"}, "table", .effect = HIDES},
+    {"yugabyte", "yugabyted", {"configure", "data_placement"}, .size = "--rf"},
+    {"yugabyte", "ctl", {"create start"}, .size = "--rf"},
+    {"kudu",
+     "kudu",
+     {"table", "set_replication_factor"},
+     "table",
+     .effect = HIDES,
+     .name_at = 1,
+     .size_at = 2,
+     .keeps_default = true},
+    {"kudu",
+     "kudu",
+     {"table", "create"},
+     "table",
+     "num_replicas",
+     .name_at = 2,
+     .keeps_default = true},
+    {"kudu", "kudu", {"tablet", "change_config", "remove_replica"}, "tablet", .effect = HIDES},
+};
+
+/* ---- commands ---- */
+
+/* Returns the last word of the verb if it begins at `item`, or NULL. Flags may stand between. */
+static const struct entry *match_verb(const struct verb *verb, const struct entry *item)
+{
+    bool may_be_value = false;
+    for (size_t matched = 0; item; item = item->next) {
+        const char *word = word_of(item), *wanted = verb->words[matched];
+        bool is_free = is_flag(word) || may_be_value;
+        bool fits = is_one_of(wanted, word) || (!is_free && strcmp(wanted, ANY) == 0);
+        if (fits && (++matched == countof(verb->words) || !verb->words[matched]))
+            return item;
+        if (!fits && !is_free)
+            return NULL;
+        may_be_value = is_flag(word) && !strchr(word, '=');
+    }
+    return NULL;
+}
+
+/* The verb follows the tool or a variable. In a container's arguments it comes first. */
+static const struct entry *find_verb(const struct verb *verb, const struct entry *words)
+{
+    const struct entry *end = match_verb(verb, words->first);
+    for (const struct entry *item = words->first; item && !end; item = item->next)
+        if (has_word(path_basename(word_of(item)), verb->tool) || *word_of(item) == '$')
+            end = match_verb(verb, item->next);
+    return end;
+}
+
+/* Returns the words after the verb that are neither flags nor their values. */
+static struct strs list_operands(const struct entry *verb)
+{
+    struct strs operands = {0};
+    bool is_value = false;
+    for (const struct entry *item = verb->next; item && *word_of(item) != '>'; item = item->next) {
+        const char *word = word_of(item);
+        if (!is_value && !is_flag(word))
+            strs_add(&operands, word);
+        is_value = is_flag(word) && !strchr(word, '=') && (word[1] == '-' || !word[2]) &&
+                   !is_one_of(SWITCHES, word) && !starts_with(word, "--no-") &&
+                   !starts_with(word, "--allow-");
+    }
+    return operands;
+}
+
+/* Returns the argument that gives the size; the last one wins. It has no word if there is none. */
+static struct occurrence find_size(const struct verb *verb, const struct entry *words,
+                                   struct declared_groups *groups)
+{
+    struct occurrence found = {0};
+    for (const struct entry *item = words->first; verb->size && item; item = item->next) {
+        const char *word = word_of(item);
+        bool is_short = is_flag(word) && word[1] != '-';
+        for (size_t size; (size = is_short ? strlen("-r") : find_next_name(&word)); word += size) {
+            word += starts_with(word, "redpanda.") ? strlen("redpanda.") : 0;
+            size = is_short ? size : name_size(word);
+            const char *name = str("%.*s", (int)size, word), *value = word + size;
+            value = *value ? value + strspn(value, "=\": ") : word_of(item->next);
+            if (is_one_of(verb->size, name))
+                found = (struct occurrence){.word = name,
+                                            .value = str("%.*s", (int)strcspn(value, ",} "), value),
+                                            .line = item->line};
+            else if (!verb->noun && !is_flag(name))
+                note_size_typo(groups, name, verb->size, item->line);
+            if (is_short)
+                break;
+        }
+    }
+    return found;
+}
+
+/* Returns true if raftsim reads the file too. A variable may name any declared group's file. */
+static bool has_file(const struct outline_walk *walk, const char *path, bool has_groups)
+{
+    bool found = has_groups && (strchr(path, '$') || starts_with(path, "/dev/"));
+    for (size_t i = 0; i < walk->outline->source_count; i++)
+        found |= is_one_of(path_basename(path), path_basename(walk->outline->sources[i].path));
+    for (size_t i = 0; i < walk->occurrence_count; i++)
+        found |= is_one_of(path_basename(path), walk->occurrences[i].word); /* in a ConfigMap */
+    return found;
+}
+
+static void add_group(const struct verb *verb, struct declared_group group,
+                      struct declared_groups *groups)
+{
+    for (size_t i = 0; verb->noun && verb->effect == EDITS && i < groups->count; i++)
+        if (strcmp(groups->items[i].name, group.name) == 0) {
+            groups->items[i] = group;
+            return;
+        }
+    declared_groups_add(groups, group);
+}
+
+static void read_command(const struct outline_walk *walk, const struct verb *verb,
+                         const struct entry *words, struct declared_groups *groups)
+{
+    const struct entry *end = find_verb(verb, words);
+    const struct strs operands = list_operands(end);
+    struct occurrence size = find_size(verb, words, groups);
+    if (verb->size_at && verb->size_at < operands.count)
+        size = (struct occurrence){
+            .word = word_of(end), .value = operands.items[verb->size_at], .line = end->line};
+    const char *file = is_one_of("nats", verb->tool) ? flag_value(words, "--config")
+                       : verb->noun                  ? NULL
+                                                     : flag_value(words, "-f --filename");
+    bool is_hidden = verb->effect == HIDES || file || flag_value(words, "--replica-assignment");
+    for (size_t i = 1; verb->effect == CREATES && verb->noun && i < operands.count; i++)
+        is_hidden |= *operands.items[i] == '$'; /* It may hold flags. */
+    if (!size.word && ((file && has_file(walk, file, groups->count)) || verb->effect == STRANGE ||
+                       (verb->effect == EDITS && !is_hidden)))
+        return;
+    size.line = size.word ? size.line : end->line;
+    const char *topic = flag_value(words, "--topic --entity-name");
+    const struct occurrence whole = {
+        .word = size.word ? size.word : word_of(end), .line = end->line, .items = end};
+    size_t at = verb->name_at;
+    do {
+        const char *name = at < operands.count ? operands.items[at] : NULL;
+        struct declared_group group =
+            declare_group(walk, verb->noun, topic ? topic : name, size, verb->if_omitted);
+        group.keeps_default = verb->keeps_default;
+        if (size.word ? verb->effect == STRANGE : is_hidden)
+            group.size = mark_value_unreadable(count_with_source(&whole, 0), NOT_UNDERSTOOD);
+        add_group(verb, group, groups);
+    } while (is_one_of("topic", verb->noun) && ++at < operands.count); /* rpk takes several */
+}
+
+/* ---- SQL ---- */
+
+/* Reads CockroachDB's "ALTER TABLE t CONFIGURE ZONE USING num_replicas = 5", and the
+ * replica_placement of a tablespace of YugabyteDB. Only "RANGE default" sets the default. */
+static void read_statements(const struct outline_walk *walk, struct declared_groups *groups)
+{
+    const struct excerpt code = collect_code(walk);
+    const char *at = code.text, *noun = "zone", *name = NULL, *end = at;
+    const char *before[2] = {"", ""};
+    for (size_t size; (size = find_next_name(&at)); at += size) {
+        const char *word = str("%.*s", (int)size, at), *value = find_assigned_value(at);
+        struct occurrence key = {.word = word, .line = code.lines[at - code.text]};
+        if (is_one_of("configure with", word)) {
+            noun =
+                is_one_of("range database table index tablespace", before[1]) ? before[1] : "zone";
+            name = before[0];
+        }
+        if (is_one_of("replica_placement", word) ||
+            (is_one_of("zone", word) && is_one_of("configure", before[0])))
+            end = at + strcspn(at, ";");
+        before[1] = before[0];
+        before[0] = word;
+        if (at < end && is_one_of("using", word) &&
+            strchr("${", at[size + strspn(at + size, " \t\n")]))
+            value = "$";
+        else if (at >= end || !value || note_size_typo(groups, word, "num_replicas", key.line) ||
+                 !is_one_of("num_replicas num_voters", word) ||
+                 is_among("copy", value, name_size(value)))
+            continue;
+        key.value = str("%.*s", (int)strcspn(value, ",;\"'} \t\n"), value);
+        bool is_default = is_one_of("range", noun) && is_one_of("default", name);
+        struct declared_group group = declare_group(walk, is_default ? NULL : noun, name, key, 0);
+        group.keeps_default = true;
+        declared_groups_add(groups, group);
+    }
+}
+
+void read_group_commands(const struct outline_walk *walk, struct declared_groups *groups)
+{
+    for (const struct word_list *list = walk->lists; list < walk->lists + walk->list_count;
+         list++) {
+        if (!is_scope_active(&walk->scopes, list->scope) ||
+            flag_value(list->words, "--help --dry --dry-run --validate"))
+            continue;
+        const struct verb *verb = verbs, *end = verbs + countof(verbs);
+        while (verb < end &&
+               !(has_word(verb->systems, walk->program->words) && find_verb(verb, list->words)))
+            verb++;
+        if (verb < end)
+            read_command(walk, verb, list->words, groups);
+    }
+    if (has_word("cockroach yugabyte", walk->program->words))
+        read_statements(walk, groups);
+}
