@@ -36,6 +36,21 @@ struct shape_count mark_value_unreadable(struct shape_count count, const char *w
     return count;
 }
 
+/* Returns true if a loop or a condition decides the value, or which items it has. An expression
+ * on the line before or after an item may add more. */
+static bool is_conditional(const struct outline_walk *walk, const struct occurrence *occurrence)
+{
+    const bool *conditional = walk->outline->conditional;
+    bool any = conditional[occurrence->line];
+    for (const struct entry *item = occurrence->items; item; item = item->next)
+        any |= conditional[item->line] ||
+               (item->line > occurrence->line && conditional[item->line - 1]) ||
+               conditional[entry_last_line(item) + 1] || starts_with(item->value.text, "for ") ||
+               starts_with(item->value.text, "...") ||
+               (item->kind == ENTRY_UNPARSED && strchr(item->value.text, '$'));
+    return any;
+}
+
 /* Returns a count that has no value. Its `why` says whether the setting depends on a template,
  * depends on a variable, or just cannot be counted. */
 static struct shape_count explain_unreadable_count(const struct outline_walk *walk,
@@ -43,10 +58,9 @@ static struct shape_count explain_unreadable_count(const struct outline_walk *wa
 {
     const char *value = occurrence->value ? occurrence->value : occurrence->items ? "" : "$";
     for (const struct entry *item = occurrence->items; item; item = item->next)
-        if (strchr(word_of(item), '$'))
-            value = word_of(item);
-    bool template =
-        strstr(value, TEMPLATE_EXPRESSION) || walk->outline->conditional[occurrence->line];
+        if (strchr(item->value.text, '$'))
+            value = item->value.text;
+    bool template = strstr(value, TEMPLATE_EXPRESSION) || is_conditional(walk, occurrence);
     return mark_value_unreadable(count_with_source(occurrence, 0),
                                  template             ? "depends on a template"
                                  : strchr(value, '$') ? "depends on a variable"
@@ -63,7 +77,7 @@ struct shape_count parse_setting_as_count(const struct outline_walk *walk,
     if (value && (!*value || is_one_of("null ~", value)))
         return (struct shape_count){0};
     if (!value || value[strspn(value, "0123456789")] || strlen(value) > DIGITS_MAX ||
-        walk->outline->conditional[occurrence->line])
+        is_conditional(walk, occurrence))
         return explain_unreadable_count(walk, occurrence);
     return count_with_source(occurrence, (uint32_t)strtoul(value, NULL, 10));
 }
@@ -120,16 +134,14 @@ static struct shape_count count_listed_members(const struct outline_walk *walk,
                                                const struct clue *clue, struct map *members)
 {
     const struct occurrence *occurrence = &clue->occurrence;
-    const bool *conditional = walk->outline->conditional;
     bool literal =
-        !conditional[occurrence->line] && (occurrence->value || occurrence->form == FORM_KEY);
+        !is_conditional(walk, occurrence) && (occurrence->value || occurrence->form == FORM_KEY);
     if (literal && occurrence->value)
         literal =
             add_member_names(occurrence->value, members) &&
             (clue->key->kind == CLUE_JOIN || !*occurrence->value || strchr(occurrence->value, ':'));
     for (const struct entry *item = occurrence->items; literal && item; item = item->next) {
-        literal = !conditional[item->line];
-        if (literal && item->kind == ENTRY_TEXT && !item->key)
+        if (item->kind == ENTRY_TEXT && !item->key)
             literal = add_member_names(item->value.text, members);
         else if (is_listed_voter(item))
             map_put(members, members->count, 1, 0);
@@ -269,6 +281,7 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
                            parse_setting_as_count(walk, occurrence));
         break;
     case CLUE_ROLES:
+        evidence->has_server |= occurrence->in_own_file;
         merge_stated_value(walk, &evidence->roles,
                            count_with_source(occurrence, kafka_roles_in_setting(occurrence)));
         break;
@@ -411,7 +424,7 @@ static bool is_whole_config(const struct outline_walk *walk)
     for (size_t i = 0; walk->program && i < walk->layers.count; i++) {
         const struct layer *layer = &walk->layers.items[i];
         const struct entry *kafka = entry_member(entry_member(layer->document, "spec"), "kafka");
-        if (entry_member(kafka, "listeners") ||
+        if (entry_member(kafka, "listeners") || entry_member(layer->document, "log.dirs") ||
             (layer->syntax == walk->program->syntax &&
              entry_member(layer->document, walk->program->marks)))
             return true;

@@ -6,7 +6,6 @@
 
 #include "sim/config/lookup/walk.h"
 
-#define HELM_KINDS "HelmRelease HelmChart Application"
 #define TOOL_WORDS                                                                                 \
     "backup box cli client clients consumer create defrag exporter gateway init injector "         \
     "operator producer proxy setup sidecar tools topics transit ui unseal unsealer worker"
@@ -74,7 +73,7 @@ void mark_server_containers(struct outline_walk *walk);
 void mark_servers_without_jetstream(struct outline_walk *walk);
 struct container_rating {
     enum server_verdict verdict;
-    bool has_server_settings; /* such as a list of members */
+    bool has_server_settings; /* such as a list of members, or its image and command show it */
 };
 /* Rates the containers of services, workloads and Pods, even where they give no size. The result is
  * indexed like walk->scopes, and the caller frees it. */

@@ -15,10 +15,10 @@
 enum { FILE_MAX = 1 << 20, SEARCHED_MAX = 32 << 20 };
 
 #define CONFIG_ENDINGS "yaml yml json hcl properties toml xml conf cfg env service"
-/* Documents, backups and source code may quote settings, but no server reads them. */
+/* Documents, samples, backups and source code may quote settings, but no server reads them. */
+#define DOCUMENT_ENDINGS "md mdx rst adoc html log diff lock"
 #define SKIPPED_ENDINGS                                                                            \
-    "md mdx rst adoc html log example sample disabled rpmnew rpmsave dpkg-old "                    \
-    "dpkg-dist diff lock go java py rb rs ts c h"
+    "example sample disabled rpmnew rpmsave dpkg-old dpkg-dist go java py rb rs ts c h"
 #define BACKUP_WORDS "back backup bak bk bkp copy old orig original save swp tmp"
 #define DOCUMENT_NAMES "readme changelog license notes"
 
@@ -46,7 +46,9 @@ static bool list_files(struct paths *files, const char *path, struct map *folder
     *map_put(folders, status.st_dev, status.st_ino, 0) = FOLDER_OPEN;
     bool ok = paths_add_entries(&entries, path, error);
     for (size_t i = 0; ok && i < entries.count; i++)
-        if (!is_one_of(SKIPPED_FOLDERS, path_basename(entries.items[i])))
+        if (is_one_of(SKIPPED_FOLDERS, path_basename(entries.items[i])))
+            paths_add(files, entries.items[i]);
+        else
             ok = list_files(files, entries.items[i], folders, error);
     *map_put(folders, status.st_dev, status.st_ino, 0) = FOLDER_LISTED;
     paths_close(&entries);
@@ -267,8 +269,9 @@ static void skip_file(struct gathered_files *files, const struct source_file *fi
 {
     files->skipped = make_room(files->skipped, &files->skipped_room, files->skipped_count + 1,
                                sizeof *files->skipped);
-    files->skipped[files->skipped_count++] =
-        (struct skipped_file){keep_copy(files, file->name), name_hash(file->written), facts};
+    bool is_compared = file->written && (facts || has_ending(file->path, CONFIG_ENDINGS));
+    files->skipped[files->skipped_count++] = (struct skipped_file){
+        keep_copy(files, file->name), is_compared ? name_hash(file->written) : 0, facts};
 }
 
 static void add_or_skip_file(struct gathered_files *files, const struct lookup *lookup,
@@ -284,7 +287,7 @@ static void add_or_skip_file(struct gathered_files *files, const struct lookup *
                             !has_word(file.name, "client clients agent worker");
     if (relevance == FILE_OF_SYSTEM || is_supplement(lookup, &file, relevance))
         add_file(files, file);
-    else if (has_ending(file.path, CONFIG_ENDINGS))
+    else if (*file.text || has_ending(file.path, CONFIG_ENDINGS))
         skip_file(files, &file,
                   relevance == FILE_PLAUSIBLE || may_stop_servers ? examined->facts : 0);
 }
@@ -295,10 +298,15 @@ static bool add_file_if_relevant(struct gathered_files *files, const struct look
 {
     size_t suffix = ends_with(file.path, ".gz") ? strlen(".gz") : 0;
     const char *unpacked = str("%.*s", (int)(strlen(file.path) - suffix), file.path);
-    if (has_ending(unpacked, SKIPPED_ENDINGS) || is_backup(unpacked) ||
+    if (has_ending(unpacked, DOCUMENT_ENDINGS) ||
         (!has_ending(file.path, CONFIG_ENDINGS) &&
          has_word(path_basename(file.path), DOCUMENT_NAMES)))
         return true;
+    if (has_ending(unpacked, SKIPPED_ENDINGS) || is_backup(unpacked) ||
+        is_one_of(SKIPPED_FOLDERS, path_basename(file.path))) {
+        skip_file(files, &file, 0);
+        return true;
+    }
     struct text text = {0};
     bool is_text = input_read(file.path, FILE_MAX, &text, error);
     struct error ignored;
@@ -446,6 +454,8 @@ void record_skipped_files(const struct gathered_files *files, struct cluster_sha
 {
     for (size_t i = 0; i < files->skipped_count; i++) {
         const struct skipped_file *file = &files->skipped[i];
+        if (!file->hash)
+            continue;
         shape->digest += file->hash;
         shape_add_other_key(shape, str("%.44s (not read)", file->name), NAMED_ALWAYS, file->hash);
         if (file->facts)

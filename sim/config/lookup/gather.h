@@ -5,10 +5,10 @@
 #include "sim/base/paths.h"
 #include "sim/config/lookup/client_files.h"
 
-/* A configuration file in a folder that is not taken for the system's. */
+/* A file or subfolder that may hold configuration, but is not taken for the system's. */
 struct skipped_file {
     const char *name;
-    uint64_t hash;
+    uint64_t hash;  /* 0 if a comparison does not name the file when it changes */
     uint64_t facts; /* a hash of what it says about the servers if it may apply to them, or 0 */
 };
 

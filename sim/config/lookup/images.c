@@ -205,7 +205,7 @@ static unsigned score_container(const struct outline_walk *walk, const struct co
 static void add_container(struct search *search, const struct config_scope *scope,
                           enum server_verdict verdict)
 {
-    const struct entry *image = entry_member(scope->entry, "image");
+    const struct entry *image = image_of_container(scope->entry);
     enum rank rank = verdict == SERVER ? RANK_SERVER : RANK_DOUBTFUL;
     /* With "build", the image is only the name of the result. */
     if (image && *word_of(image) && !entry_member(scope->entry, "build"))

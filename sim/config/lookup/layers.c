@@ -18,6 +18,16 @@ struct merger {
     struct error *error;
 };
 
+/* Returns the key that identifies a server inside the section of Vault, Redpanda or Keeper. */
+static const struct entry *find_nested_identity(const struct entry *document)
+{
+    const struct entry *section = entry_member(document, "storage redpanda clickhouse yandex");
+    const struct entry *id =
+        entry_member(entry_member(section, "raft keeper_server"), "node_id server_id");
+    id = id ? id : entry_member(section, "node_id");
+    return id ? id : entry_member(entry_member(section, "advertised_rpc_api"), "address");
+}
+
 static bool is_own_configuration(const struct program *program, const struct layer *layer)
 {
     if (!program || entry_member(layer->document, "kind job resource variable"))
@@ -25,6 +35,8 @@ static bool is_own_configuration(const struct program *program, const struct lay
     if (program->syntax == SYNTAX_YAML)
         return entry_member(layer->document, program->marks) != NULL;
     return layer->syntax == program->syntax ||
+           entry_member(entry_member(layer->document, program->words),
+                        "data_directory seed_servers node_id") ||
            (layer->syntax == SYNTAX_JSON && program->syntax == SYNTAX_HCL);
 }
 
@@ -33,8 +45,7 @@ const struct entry *server_identity(const struct program *program, const struct 
     const struct entry *document = layer->document;
     if (!is_own_configuration(program, layer))
         return NULL;
-    const struct entry *id =
-        entry_member(entry_member(entry_member(document, "storage"), "raft"), "node_id");
+    const struct entry *id = find_nested_identity(document);
     id = id ? id : entry_member(document, "node.id broker.id node_name server_name name");
     id = id ? id : entry_member(document, "advertise_addr cluster_addr");
     const struct entry *bind = entry_member(document, "bind_addr");

@@ -66,7 +66,8 @@ static enum file_relevance relevance_of_clue(const struct clue *clue)
         clue->key->kind == CLUE_HA_CHART || clue->key->kind == CLUE_CLUSTERED)
         return FILE_UNKNOWN;
     /* Much other software has keys of one word, such as "server" or "listeners". */
-    if (key->in_own_file || strpbrk(key->word, "-_."))
+    if (key->in_own_file || (clue->key->kind == CLUE_MEMBERS && entry_member(key->items, "host")) ||
+        strpbrk(key->word, "-_."))
         return FILE_OF_SYSTEM;
     return clue->key->paths || is_one_of("true", key->value) ? FILE_PLAUSIBLE : FILE_UNKNOWN;
 }
@@ -87,7 +88,7 @@ enum file_relevance rate_file_relevance(const struct outline_walk *walk)
     for (size_t i = 0; i < walk->scopes.count; i++) {
         const struct config_scope *scope = &walk->scopes.items[i];
         if (scope->name_kind == NAME_OF_SYSTEM &&
-            is_one_of("StatefulSet HelmRelease", entry_text(scope->entry, "kind")))
+            is_one_of("StatefulSet " HELM_KINDS, entry_text(scope->entry, "kind")))
             best = max_u64(best, FILE_PLAUSIBLE);
     }
     if (best == FILE_UNKNOWN && walk->layers.count &&

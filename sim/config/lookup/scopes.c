@@ -53,8 +53,11 @@ static void mark_referenced_config_maps(struct config_scopes *scopes)
     }
     for (struct config_scope *scope = scopes->items; scope < scopes->items + scopes->count; scope++)
         if (scope->kind == SCOPE_OBJECT && scope->name &&
-            map_find(&used, name_hash(scope->name), 0))
+            map_find(&used, name_hash(scope->name), 0)) {
             scope->holds_ours = true;
+            if (scope->name_kind == NAME_OF_OTHER_SYSTEM)
+                scope->name_kind = NAME_UNKNOWN;
+        }
     map_close(&used);
 }
 

@@ -39,6 +39,7 @@ struct config_scope {
     uint64_t settings; /* one bit for each setting that takes effect here */
     bool is_disabled;  /* has "enabled: false" */
     bool assumed;      /* assumed to run the simulated system, although it has another name */
+    bool has_our_image;
     bool has_prefixed; /* a direct child is a setting prefixed with the system's name */
     /* Set by mark_server_containers, for containers and the objects that belong to them. */
     enum server_verdict server;

@@ -68,8 +68,11 @@ const char *section_path(const struct outline_walk *walk, const struct config_sc
         return "";
     if (scope->kind == SCOPE_OBJECT) {
         const char *kind = entry_text(scope->entry, "kind");
+        bool is_ours = has_word(scope->name, walk->program->words) &&
+                       !has_word(scope->name, TOOL_WORDS) &&
+                       !is_companion_tool_name(walk->program, scope->name);
         if (is_one_of(HELM_KINDS, kind))
-            return is_named || has_word(scope->name, walk->program->words) ? "" : NULL;
+            return is_named || is_ours ? "" : NULL;
         return str("/%.60s", kind);
     }
     bool is_system = key && has_word(key, walk->program->words) &&
@@ -257,7 +260,11 @@ static void count_servers_of_chart_mode(const struct outline_walk *walk,
         const struct entry *ha = entry_member(server, "ha"), *mode = entry_member(server, "dev");
         if (!is_enabled(mode))
             mode = find_standalone_mode(server);
-        if (mode)
+        const struct entry *choice = entry_member(mode ? mode : ha, "enabled");
+        if (choice && walk->outline->conditional[choice->line])
+            servers->voters =
+                mark_value_unreadable(count_of_entry(choice, 0), "depends on a template");
+        else if (mode)
             servers->voters = count_of_entry(mode, 1);
         else if (ha && !servers->voters.state && !entry_member(ha, "replicas"))
             servers->voters = (struct shape_count){SHAPE_DEFAULT, 3, .key = "server.ha.replicas"};
@@ -398,8 +405,31 @@ static bool may_mount_settings(const struct outline_walk *walk, const struct con
     return entry_member(scope->entry, "configs") != NULL;
 }
 
-/* Decides whether a container is a server. The image is not enough, because clients and one-off
- * jobs often use it too. */
+/* Returns true if the container has the system's image, and no command of its own, or one that
+ * starts the server. */
+static bool runs_server(const struct outline_walk *walk, const struct config_scope *container)
+{
+    const struct entry *command = entry_member(container->entry, "entrypoint");
+    command = command ? command : entry_member(container->entry, "command args");
+    const char *first = word_of(command && command->first ? command->first : command);
+    bool runs = !command || is_flag(first) || is_among("server start", first, name_size(first));
+    for (size_t i = 0; container->has_our_image && !runs && i < walk->list_count; i++) {
+        const struct word_list *list = &walk->lists[i];
+        const struct config_scope *scope = &walk->scopes.items[list->scope];
+        if (scope->kind != SCOPE_COMMAND || scope->name_kind != NAME_OF_SYSTEM ||
+            scopes_find_enclosing(&walk->scopes, list->scope, SCOPE_PROGRAM) != container)
+            continue;
+        const struct entry *program = program_word(walk->programs, walk->program, list->words);
+        const char *next = word_of(program ? program->next : NULL);
+        runs = has_word(scope->name, "server") || is_one_of("server start", next) ||
+               flag_value(list->words, "-server") ||
+               (is_one_of("etcd rqlited", scope->name) && !scope->node_group);
+    }
+    return runs && container->has_our_image;
+}
+
+/* Decides whether a container is a server. Its name counts only if its image, command and settings
+ * do not decide, because clients and one-off jobs often use the servers' image too. */
 static enum server_verdict classify_container(const struct outline_walk *walk,
                                               const struct config_scope *scope,
                                               const struct config_scope *workload,
@@ -419,6 +449,11 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
     bool is_tool = has_word(name, TOOL_WORDS) || is_companion_tool_name(walk->program, name);
     if (settings->is_client || command_has_word(entry, "grpc-proxy gateway"))
         return NO_SERVER;
+    /* HashiCorp's servers are configured by files, and one of them may only unseal the others. */
+    bool may_be_helper = is_one_of("server", walk->program->role) ||
+                         (walk->program->syntax == SYNTAX_HCL && is_tool && !stateful);
+    if (runs_server(walk, scope) && (settings->is_server || !may_be_helper))
+        return SERVER;
     if (settings->is_server)
         return is_tool ? likely : SERVER;
     if ((scope->name_kind != NAME_OF_SYSTEM && !scope->has_our_program) || is_tool ||
@@ -437,12 +472,7 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
     /* Flags without a program go to the image's entry point, which is the server. */
     const struct entry *command = entry_member(entry, "entrypoint command args");
     bool has_flags = is_flag(word_of(command && command->first ? command->first : command));
-    const char *image = path_basename(word_of(entry_member(entry, "image")));
-    bool is_stock_server =
-        stateful && is_among(walk->program->words, image, strcspn(image, ":@")) &&
-        (!command || scope->has_our_program || command_has_word(entry, "server"));
-    if (is_plain || is_stock_server ||
-        (has_flags && !scope->assumed && !entry_member(entry, "entrypoint")))
+    if (is_plain || (has_flags && !scope->assumed && !entry_member(entry, "entrypoint")))
         return SERVER;
     return scope->has_our_program || scope->assumed || command_has_word(entry, "server start") ||
                    !entry_member(entry, "command entrypoint args")
@@ -560,6 +590,9 @@ struct container_rating *rate_containers(const struct outline_walk *walk)
         if (object && is_one_of("Pod", entry_text(object->entry, "kind")) &&
             scope->kind == SCOPE_PROGRAM && is_one_of("containers", parent_of(walk, scope)->name))
             owner = object;
+        if (scope->kind == SCOPE_PROGRAM && scope->has_our_image &&
+            is_one_of("task", parent_of(walk, scope)->name))
+            owner = scope;
         if (owner)
             ratings[i] = (struct container_rating){classify_container(walk, scope, owner, &all[i]),
                                                    all[i].is_server};
@@ -734,6 +767,8 @@ struct server_count count_deployed_servers(const struct outline_walk *walk)
     if (!can_count_voters(walk)) {
         count_servers_from_containers(walk, &servers);
         servers.voters = (struct shape_count){0};
+        if (walk->program && system_has_key_of_kind(walk, CLUE_GROUP))
+            count_servers_from_files(walk, &servers);
         return servers;
     }
     sum_chart_and_operator_replicas(walk, &servers);

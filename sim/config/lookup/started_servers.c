@@ -67,7 +67,11 @@ static unsigned depth_after(const struct entry *words, unsigned depth)
 static uint64_t identify_server(const struct outline_walk *walk, const struct word_list *list,
                                 const struct config_scope *process)
 {
+    for (uint32_t at = list->scope; at; at = walk->scopes.items[at].parent)
+        if (entry_member(walk->scopes.items[at].entry, "count for_each loop with_items"))
+            return 0;
     if (scopes_find_enclosing(&walk->scopes, list->scope, SCOPE_OBJECT) ||
+        walk->outline->conditional[list->words->line] ||
         entry_member(process->entry, "scale profiles") ||
         entry_member(entry_member(process->entry, "deploy"), "replicas mode"))
         return 0;

@@ -209,7 +209,9 @@ static void enter_command_scope(struct outline_walk *walk, const struct entry *w
     const char *name = path_basename(word_of(program)), *topic = flag_value(words, "--topic");
     struct config_scope scope = {.kind = SCOPE_COMMAND, .name = name, .line = words->line};
     if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
-        if (!flag_value(words, ">") && is_one_of("echo printf", name))
+        const char *target = flag_value(words, ">");
+        if (is_one_of("echo printf", name) &&
+            (!target || is_one_of("2 /dev/null /dev/stderr", target)))
             enter_scope(walk, context, (struct config_scope){.kind = SCOPE_PROSE, .name = name});
         return;
     }
@@ -563,13 +565,48 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
 
 /* ---- enclosing sections, containers and nodes ---- */
 
-/* Returns the object's scope, classified by its kind or else by its name. A KafkaTopic gives a
- * topic's scope. */
+/* Returns the chart that a release or one of its sources names, or NULL. */
+static const char *chart_of(const struct entry *source)
+{
+    const struct entry *chart = entry_member(source, "chart");
+    const char *name = entry_text(entry_member(chart, "spec"), "chart");
+    name = name ? name : entry_text(chart, "name path");
+    return name ? name : entry_text(source, "chart path");
+}
+
+/* Returns the chart of a Flux or k3s release, or of an Argo CD application, or NULL. */
+static const char *find_chart(const struct outline_walk *walk, const struct entry *spec)
+{
+    const struct entry *sources = entry_member(spec, "sources"),
+                       *source = entry_member(spec, "source");
+    for (const struct entry *item = sources ? sources->first : NULL; item; item = item->next)
+        if (!source || has_word(chart_of(item), walk->program->words))
+            source = item;
+    const char *reference = entry_text(entry_member(spec, "chartRef"), "name");
+    for (size_t i = 0; reference && i < walk->layers.count; i++) {
+        const struct entry *object = walk->layers.items[i].document;
+        if (is_one_of("OCIRepository", entry_text(object, "kind")) &&
+            is_one_of(reference, entry_text(entry_member(object, "metadata"), "name")))
+            return entry_text(entry_member(object, "spec"), "url");
+    }
+    const char *chart = reference ? reference : chart_of(source ? source : spec);
+    return chart && strcmp(chart, ".") != 0 ? chart : entry_text(source, "repoURL");
+}
+
+/* Returns the object's scope. A KafkaTopic gives a topic's scope, and a release is named after its
+ * chart. An object's name is only a hint, which never makes it another system's. */
 static struct config_scope scope_of_kubernetes_object(const struct outline_walk *walk,
                                                       const struct entry *map)
 {
     const char *kind = entry_text(map, "kind"),
                *name = entry_text(entry_member(map, "metadata"), "name");
+    const char *chart = walk->program && is_one_of(HELM_KINDS, kind)
+                            ? find_chart(walk, entry_member(map, "spec"))
+                            : NULL;
+    if (chart) /* A path may be "vault/overlays/prod" or "charts/vault". */
+        name = has_word(path_basename(chart), walk->program->words) || strstr(chart, "://")
+                   ? path_basename(chart)
+                   : chart;
     if (is_one_of("KafkaTopic", kind)) {
         const char *topic = entry_text(entry_member(map, "spec"), "topicName");
         return (struct config_scope){.kind = SCOPE_TOPIC, .name = topic ? topic : name};
@@ -580,6 +617,8 @@ static struct config_scope scope_of_kubernetes_object(const struct outline_walk 
     enum name_kind name_kind = classify_name(walk, kind);
     if (name_kind != NAME_OF_SYSTEM && name_kind != NAME_OF_TOOL)
         name_kind = classify_name(walk, name);
+    if (name_kind == NAME_OF_OTHER_SYSTEM && !chart && !is_one_of("ConfigMap Secret", kind))
+        name_kind = NAME_UNKNOWN;
     return (struct config_scope){.kind = SCOPE_OBJECT, .name = name, .name_kind = name_kind};
 }
 
@@ -588,13 +627,16 @@ static struct config_scope scope_of_kubernetes_object(const struct outline_walk 
 static struct config_scope scope_of_container(const struct outline_walk *walk,
                                               const struct entry *map, const char *key)
 {
-    const char *name = key ? key : entry_text(map, "name"), *image = entry_text(map, "image");
+    const char *name = key ? key : entry_text(map, "name"),
+               *image = word_of(image_of_container(map));
+    image = *image ? image : NULL;
     enum name_kind by_name = classify_name(walk, name);
     enum name_kind by_image =
         image ? classify_program_path(walk->programs, walk->program, image) : NAME_UNKNOWN;
     bool named = by_name == NAME_OF_SYSTEM && by_image != NAME_OF_OTHER_SYSTEM;
     return (struct config_scope){.kind = SCOPE_PROGRAM,
                                  .name = name ? name : image,
+                                 .has_our_image = by_image == NAME_OF_SYSTEM,
                                  .image = image ? name_hash(image) : 0,
                                  .name_kind = named ? NAME_OF_SYSTEM : by_image};
 }
@@ -626,9 +668,9 @@ static struct config_scope scope_of_entry(const struct outline_walk *walk,
         const char *topic = entry_text(map, "name topic");
         return (struct config_scope){.kind = SCOPE_TOPIC, .name = topic ? topic : key};
     }
-    if (map &&
-        (entry_text(map, "image") || is_one_of("services containers initContainers task", outer) ||
-         (context->syntax == SYNTAX_UNIT && context->level == 0)))
+    if (map && ((entry_text(map, "image") && !is_one_of("config", key)) ||
+                is_one_of("services containers initContainers task", outer) ||
+                (context->syntax == SYNTAX_UNIT && context->level == 0)))
         return scope_of_container(walk, map, key);
     struct config_scope scope = {.name = name, .name_kind = classify_name(walk, key)};
     if (is_one_of("configMap configMapRef configMapKeyRef secret secretRef", key))
@@ -647,6 +689,13 @@ static struct config_scope scope_of_entry(const struct outline_walk *walk,
         scope.name_kind = NAME_OF_OTHER_SYSTEM;
     }
     return scope;
+}
+
+/* Marks the lines of a block that Terraform repeats any number of times. */
+static void mark_conditional(struct outline *outline, const struct entry *block)
+{
+    for (uint32_t line = block->line; line <= entry_last_line(block); line++)
+        outline->conditional[line] = true;
 }
 
 /* Finds the settings in one entry of the parsed file and in everything below it. */
@@ -672,6 +721,8 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
     if (entry->kind != ENTRY_TEXT || scope.kind != SCOPE_SECTION ||
         strpbrk(entry->value.text, " =\n"))
         enter_scope(walk, &context, scope);
+    if (context.syntax == SYNTAX_HCL && is_one_of("dynamic", context.key))
+        mark_conditional(walk->outline, entry);
     switch (entry->kind) {
     case ENTRY_MAP:
         visit_map(walk, entry, &context);

@@ -8,6 +8,8 @@
 #include "sim/config/lookup/scopes.h"
 #include "sim/config/lookup/shape_keys.h"
 
+#define HELM_KINDS "HelmRelease HelmChart Application"
+
 /* A setting that is looked for. */
 struct wanted {
     const char *name; /* as the system spells it */
@@ -89,6 +91,12 @@ struct outline_walk {
     bool any_own_file;
     size_t work; /* counts visited entries and characters, to limit alias expansion */
 };
+
+/* Returns the image of a container, a Compose service or a Nomad task, or NULL. */
+static inline const struct entry *image_of_container(const struct entry *map)
+{
+    return entry_member(entry_member(map, "driver") ? entry_member(map, "config") : map, "image");
+}
 
 /* Collects every occurrence of a setting in the parsed file into `walk`. Returns false if aliases
  * make the file too large or too deep. */

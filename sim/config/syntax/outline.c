@@ -44,7 +44,7 @@ void outline_open(struct outline *outline, struct source_file *sources, size_t c
             lines += *at == '\n';
     }
     *outline = (struct outline){.sources = sources, .source_count = count};
-    outline->conditional = outline_allocate(outline, lines + 1, sizeof *outline->conditional);
+    outline->conditional = outline_allocate(outline, lines + 2, sizeof *outline->conditional);
 }
 
 const struct source_file *outline_source(const struct outline *outline, uint32_t line)
@@ -145,6 +145,13 @@ const char *entry_text(const struct entry *map, const char *keys)
 {
     const struct entry *member = entry_member(map, keys);
     return member && member->kind == ENTRY_TEXT ? member->value.text : NULL;
+}
+
+uint32_t entry_last_line(const struct entry *entry)
+{
+    while (entry->last)
+        entry = entry->last;
+    return entry->value.lines[entry->value.size];
 }
 
 /* ---- texts ---- */

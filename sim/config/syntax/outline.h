@@ -99,6 +99,7 @@ const struct entry *entry_member(const struct entry *map, const char *keys);
 /* Returns the text of the first member whose key is in `keys`, or NULL if there is no such member
  * or it is not text. */
 const char *entry_text(const struct entry *map, const char *keys);
+uint32_t entry_last_line(const struct entry *entry);
 
 void excerpt_add_char(struct excerpt_builder *draft, char character, uint32_t line);
 /* Adds the characters [begin, end) of an excerpt. */
