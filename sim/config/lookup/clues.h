@@ -73,7 +73,8 @@ void mark_server_containers(struct outline_walk *walk);
 void mark_servers_without_jetstream(struct outline_walk *walk);
 struct container_rating {
     enum server_verdict verdict;
-    bool has_server_settings; /* such as a list of members, or its image and command show it */
+    bool has_server_settings; /* such as a list of members */
+    bool runs_server;         /* by its image and command */
 };
 /* Rates the containers of services, workloads and Pods, even where they give no size. The result is
  * indexed like walk->scopes, and the caller frees it. */

@@ -188,7 +188,7 @@ static unsigned score_container(const struct outline_walk *walk, const struct co
                                 struct container_rating rating)
 {
     const struct entry *command = entry_member(scope->entry, "entrypoint command");
-    bool is_tool = is_name_of_tool(walk, scope->name) ||
+    bool is_tool = (!rating.runs_server && is_name_of_tool(walk, scope->name)) ||
                    runs_tool(walk, word_of(command && command->first ? command->first : command));
     if (rating.verdict < MAYBE_SERVER || (is_tool && !rating.has_server_settings))
         return 0;

@@ -439,11 +439,12 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
     const char *kind = entry_text(workload->entry, "kind");
     bool stateful = is_one_of("StatefulSet", kind);
     const char *name = stateful ? scope->name : workload->name;
-    /* The name of a StatefulSet settles a doubt about its container. */
-    enum server_verdict likely =
-        stateful && (workload->name_kind == NAME_OF_SYSTEM || has_word(workload->name, "server"))
-            ? SERVER
-            : MAYBE_SERVER;
+    /* A StatefulSet's first container, or else its name, settles a doubt. */
+    bool is_main = scope->has_our_image && scope == parent_of(walk, scope) + 1;
+    enum server_verdict likely = stateful && (is_main || workload->name_kind == NAME_OF_SYSTEM ||
+                                              has_word(workload->name, "server"))
+                                     ? SERVER
+                                     : MAYBE_SERVER;
     enum name_kind by_name = classify_name_or_path(walk, name);
     bool is_plain = by_name == NAME_OF_SYSTEM || by_name == NAME_GENERIC;
     bool is_tool = has_word(name, TOOL_WORDS) || is_companion_tool_name(walk->program, name);
@@ -595,7 +596,7 @@ struct container_rating *rate_containers(const struct outline_walk *walk)
             owner = scope;
         if (owner)
             ratings[i] = (struct container_rating){classify_container(walk, scope, owner, &all[i]),
-                                                   all[i].is_server};
+                                                   all[i].is_server, runs_server(walk, scope)};
     }
     free(all);
     return ratings;
