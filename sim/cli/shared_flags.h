@@ -84,6 +84,8 @@ struct settings_flag {
 #define FLAG_SUMMARY(at)                                                                           \
     FLAG_ROW("summary", "FILE", "also write a Markdown summary, for a pull request or CI page",    \
              take_output, at, REPEAT_REPLACES)
+#define FLAG_JUNIT(at)                                                                             \
+    FLAG_ROW("junit", "FILE", "also write a JUnit XML report", take_output, at, REPEAT_REPLACES)
 #define FLAG_PAGE(at)                                                                              \
     FLAG_ROW("out", "DIR", "also write DIR/index.html, and its charts as SVG, PNG and PDF",        \
              take_folder, at, REPEAT_REPLACES)

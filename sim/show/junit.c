@@ -77,3 +77,10 @@ void junit_write(struct junit *junit, struct junit_times times, FILE *out)
             str_take(&junit->cases),
             *output ? str("<system-out>%s</system-out>", output) : "<system-out/>");
 }
+
+void junit_close(struct junit *junit)
+{
+    text_close(&junit->properties);
+    text_close(&junit->cases);
+    text_close(&junit->output);
+}

@@ -39,5 +39,6 @@ void junit_add_objectives(struct junit *junit, const char *whose,
 void junit_add_case(struct junit *junit, const struct junit_case *one);
 /* Writes the report and frees what it holds. */
 void junit_write(struct junit *junit, struct junit_times times, FILE *out);
+void junit_close(struct junit *junit);
 
 #endif
