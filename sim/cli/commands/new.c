@@ -275,8 +275,8 @@ const struct command command_new = {
              "         controller-crash, controller-partition, controller-hung-disk (brokers)\n"
              "         together, brokers-together, lost-disks, topic-crash:RF-ISR and\n"
              "         topic-second-failure:RF-ISR, if your files call for them\n"
-             "         two-nodes, maintenance, two-replicas, two-controllers, site:NAME and\n"
-             "         cut:NAME:NAME, the further rows of `compare` for designs\n",
+             "         follower-power, two-nodes, maintenance, two-replicas, two-controllers,\n"
+             "         site:NAME and cut:NAME:NAME, the further rows of `compare` for designs\n",
     .main_flags = {"preset", "fault", "nodes", "brokers", "zones", "rtt", "settings", "objective"},
     .flags = flags,
     .most = 1,

@@ -179,6 +179,8 @@ static cJSON *merge_client(const cJSON *generated, const cJSON *own)
 static void carry_clients(cJSON *root, const cJSON *own_clients)
 {
     const cJSON *generated = json_member(root, "clients"), *client;
+    if (!generated)
+        return;
     cJSON *clients = cJSON_CreateArray();
     cJSON_ArrayForEach(client, generated)
     {

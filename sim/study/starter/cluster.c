@@ -8,6 +8,12 @@ uint64_t count_spec_voters(const struct cluster_spec *given)
     return voters_among((uint32_t)given->nodes, given->setup.options.host.target_voters);
 }
 
+const char *elector_name_of(const struct cluster_spec *given)
+{
+    const char *rules = cJSON_GetStringValue(json_member(given->elector, "rules"));
+    return rules ? rules : given->preset->elector ? given->preset->elector : "kraft";
+}
+
 bool has_pre_vote_by_default(const struct cluster_spec *given)
 {
     return preset_options(given->like ? given->like : given->preset).raft.pre_vote;

@@ -24,6 +24,12 @@ static const char *possible_leader_in(const struct cluster_spec *given, uint64_t
     return may_lead && id <= count_spec_voters(given) ? quoted_voter(given, id) : "";
 }
 
+static void plan_raft_follower_power_loss(struct fault_plan *plan)
+{
+    plan_fault(plan, FAULT_STOPS, "a follower loses power, which resets no connection",
+               "\"do\": \"crash\", \"node\": \"follower\", \"power\": true");
+}
+
 /* ---- two nodes ---- */
 
 static void plan_two_voters(struct fault_plan *plan)
@@ -143,6 +149,14 @@ static void plan_latency(struct fault_plan *plan)
 
 /* ---- the list ---- */
 
+static const struct fault_definition raft_follower = {
+    "follower-power",           "a follower loses power", plan_raft_follower_power_loss,
+    skip_reason_if_single_node, .stops = STOPS_VOTER,     .kind = FAULT_OF_FOLLOWER};
+static const struct fault_definition kafka_follower = {
+    "follower-power",         "a follower loses power",
+    plan_follower_power_loss, skip_reason_if_single_replica,
+    .stops = STOPS_BROKER,    .lacks_consumer = true,
+    .kind = FAULT_OF_FOLLOWER};
 static const struct fault_definition two_nodes = {"two-nodes", "two nodes fail", plan_two_voters,
                                                   .stops = STOPS_TWO_VOTERS,
                                                   .kind = FAULT_OF_TWO_NODES};
@@ -196,6 +210,8 @@ size_t list_design_faults(const struct cluster_spec *given,
     for (size_t i = 0, standard = list_standard_faults(given, rows); i < standard; i++)
         if (!rows[i].fault->per_zone)
             rows[count++] = rows[i];
+    rows[count++] =
+        describe_fault_for_cluster(given, given->brokers ? &kafka_follower : &raft_follower, 0);
     rows[count++] =
         describe_fault_for_cluster(given, given->brokers ? &two_replicas : &two_nodes, 0);
     rows[count++] =

@@ -412,6 +412,14 @@ static void plan_follower_hung_disk(struct fault_plan *plan)
     finish_fault_plan(plan, FAULT_STOPS);
 }
 
+void plan_follower_power_loss(struct fault_plan *plan)
+{
+    text_add(&plan->description, "a broker that only follows a partition loses power");
+    begin_replica_fault(plan, "crash", 1);
+    text_add(&plan->keys, ", \"power\": true");
+    finish_fault_plan(plan, FAULT_STOPS);
+}
+
 /* Plans the failure that min ISR and clean elections guard against. The leader is left as the only
  * replica in sync, and then loses power, while the first follower returns with a stale log. The
  * followers are shut down, so that they leave the ISR whatever the timeouts are. */
@@ -549,7 +557,7 @@ static void plan_lost_disks(struct fault_plan *plan)
 
 /* ---- the table ---- */
 
-static const char *skip_reason_if_single_replica(const struct cluster_spec *given)
+const char *skip_reason_if_single_replica(const struct cluster_spec *given)
 {
     return given->replicas > 1 && given->brokers > 1 ? NULL : "needs a second replica";
 }

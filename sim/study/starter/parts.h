@@ -105,13 +105,6 @@ static inline bool must_inline_value(const struct cluster_spec *given, enum spec
     return !given->follows || origin->kind != SPEC_FROM_FILE || !origin->line;
 }
 
-/* Returns the name of the elector: the preset's, unless a scenario has chosen another. */
-static inline const char *elector_name_of(const struct cluster_spec *given)
-{
-    const char *rules = cJSON_GetStringValue(json_member(given->elector, "rules"));
-    return rules ? rules : given->preset->elector;
-}
-
 /* Rounds up to a whole number of seconds. The result is in ns. */
 static inline uint64_t round_up_to_seconds(uint64_t ns)
 {
@@ -143,6 +136,8 @@ uint32_t find_offsets_partition_most_in(const struct cluster_spec *given, uint64
  * NULL if none suffers more than a topic with the cluster's own replicas and min ISR. */
 const struct spec_topic *find_weakest_topic(const struct cluster_spec *given,
                                             const struct cluster_fault *row);
+void plan_follower_power_loss(struct fault_plan *plan);
+const char *skip_reason_if_single_replica(const struct cluster_spec *given);
 void plan_two_replicas(struct fault_plan *plan);
 /* Returns the id of the zone's first voter that may lead, or else of its first voter. */
 uint64_t first_possible_leader(const struct cluster_spec *given, uint64_t zone);

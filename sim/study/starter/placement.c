@@ -1,7 +1,7 @@
 /* Decides which zone each node of a generated scenario is in. */
 #include <inttypes.h>
 
-#include "sim/study/starter/starter.h"
+#include "sim/study/starter/described.h"
 
 static uint64_t size_of_group(const struct cluster_spec *given, enum spec_property group)
 {
@@ -60,6 +60,14 @@ uint64_t zone_of_node(const struct cluster_spec *given, enum spec_property group
 {
     must(id > 0);
     return place_nodes(given, group, id, (uint64_t[ZONES_MAX]){0});
+}
+
+const char *name_of_node(const struct cluster_spec *given, enum spec_property group, uint64_t id)
+{
+    bool is_broker = group == SPEC_BROKERS || (given->combined && id <= given->brokers);
+    const char *name = str("%c%" PRIu64, is_broker ? 'b' : given->brokers ? 'c' : 'n', id);
+    const cJSON *own = given->source ? json_member(given->source->names, name) : NULL;
+    return own ? own->valuestring : name;
 }
 
 uint64_t count_in_zone(const struct cluster_spec *given, enum spec_property group, uint64_t zone)

@@ -140,6 +140,8 @@ struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
 const struct spec_topic *find_declared_topic(const struct cluster_spec *given, const char *name);
 /* A node that is both a broker and a controller counts once. */
 uint64_t count_all_nodes(const struct cluster_spec *given);
+/* Returns the name of the elector: the preset's, unless a scenario has chosen another. */
+const char *elector_name_of(const struct cluster_spec *given);
 /* Returns which voters never lead, or "". */
 const char *describe_spec_roles(const struct cluster_spec *given);
 /* Returns how many of the nodes vote. The others are stand-bys. */
@@ -180,6 +182,7 @@ const char *describe_unknown_facts(const struct cluster_spec *given,
 /* `group` is SPEC_VOTERS, which includes stand-bys, or SPEC_BROKERS. Ids count from 1 in each
  * group, and zones from 0. The zones take one node each in turn, until they have their counts. */
 uint64_t zone_of_node(const struct cluster_spec *given, enum spec_property group, uint64_t id);
+const char *name_of_node(const struct cluster_spec *given, enum spec_property group, uint64_t id);
 uint64_t count_in_zone(const struct cluster_spec *given, enum spec_property group, uint64_t zone);
 /* Does not count stand-bys. */
 uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
@@ -206,6 +209,7 @@ void measure_zones_in_use(struct cluster_spec *given);
 /* All kinds but the first are those of list_design_faults, in the order of their table. */
 enum fault_kind {
     FAULT_STANDARD,
+    FAULT_OF_FOLLOWER,
     FAULT_OF_TWO_NODES,
     FAULT_IN_MAINTENANCE,
     FAULT_OF_TWO_REPLICAS,
@@ -259,8 +263,8 @@ enum { CLUSTER_FAULTS_MAX = 36 + 2 * ZONES_MAX + 2 * SHAPE_TOPICS_MAX };
 size_t list_standard_faults(const struct cluster_spec *given,
                             struct cluster_fault rows[CLUSTER_FAULTS_MAX]);
 /* Lists the faults by which `compare` tells designs apart (design_faults.c). They are the standard
- * ones, the loss of two nodes, and for each site its loss at the worst moment in place of "zone".
- */
+ * ones, a follower's power loss, the loss of two nodes, and for each site its loss at the worst
+ * moment in place of "zone". */
 size_t list_design_faults(const struct cluster_spec *given,
                           struct cluster_fault rows[CLUSTER_FAULTS_MAX]);
 /* Adds the names of the faults that only other deployments call for, which --skip may name. */
@@ -274,6 +278,11 @@ const char *raftsim_new_command(const char *program, const struct cluster_spec *
                                 const struct cluster_fault *row);
 
 /* ---- the scenario of one fault (write.c) ---- */
+
+/* Returns the cluster as a scenario, without clients, faults, checks or a duration. A cluster with
+ * brokers has one topic. `keys` are added as they are, such as "\"duration\": \"9s\"", or are "".
+ */
+const char *cluster_scenario(const struct cluster_spec *given, const char *keys);
 
 /* What the generated scenario is for. */
 enum scenario_use {
