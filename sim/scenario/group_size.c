@@ -50,6 +50,12 @@ const char *group_size_key_of(const char *preset)
     return find_key(preset, NULL, 0)->name;
 }
 
+uint32_t group_size_by_default(const char *preset)
+{
+    const struct shape_key *key = find_key(preset, NULL, 0);
+    return key ? key->by_default : 0;
+}
+
 uint32_t group_size_parse(const char *text)
 {
     uint64_t size = text && !text[strspn(text, "0123456789")] ? strtoull(text, NULL, 10) : 0;

@@ -12,6 +12,8 @@
 const char *group_size_key_in(const char *preset, const char *argument);
 /* Returns the first such key. The preset must have one. */
 const char *group_size_key_of(const char *preset);
+/* Returns the size that the system gives a group by default, or 0 if it has none. */
+uint32_t group_size_by_default(const char *preset);
 /* Returns the size that the text gives, or 0 if it is invalid. */
 uint32_t group_size_parse(const char *text);
 /* Writes json->settings[position] into cluster.raft and returns true, if it sets a group's size. */

@@ -511,10 +511,12 @@ static struct box longest_of_run(const struct results *results, enum result_kind
 {
     const struct leader_results *raft = &results->raft, *partitions = &results->partitions;
     uint64_t unconverged = raft->unconverged + partitions->unconverged;
+    bool is_planned = raft->cause_count == 1 && raft->failover->planned && !partitions->cause_count;
     if (kind == RESULT_FAILOVER)
         return longest_of(failover_count(raft) + failover_count(partitions),
                           results_longest_failover(results),
-                          "from losing a leader until one works");
+                          is_planned ? "a planned handover; no leader failed"
+                                     : "from losing a leader until one works");
     if (unconverged)
         return (struct box){"never",
                             str("no agreed leader in %s", str_counted(unconverged, "outage"))};

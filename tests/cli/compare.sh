@@ -163,8 +163,8 @@ holds "also where a longer timeout hides an outage" \
     same_as_sweep scenarios/stalled-disk-leader.json cluster.raft.election_ticks=60
 compare "a summary is written" 0 --runs 30 --set cluster.raft.election_ticks=20 --summary "$folder/comment.md"
 holds "with the verdict, the three results and then the sides" test \
-    "$(grep -oE '^(\*\*WORSE|\| (Convergence|Term churn|Failover)|- \*\*A)' "$folder/comment.md" | tr -d '\n')" = \
-    '**WORSE| Convergence| Term churn| Failover- **A'
+    "$(grep -oE '^(\*\*WORSE|\| (Convergence|Term churn|Failover)|A: )' "$folder/comment.md" | tr -d '\n')" = \
+    '**WORSE| Convergence| Term churn| FailoverA: '
 
 # ---- CSV ----
 

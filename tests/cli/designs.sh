@@ -104,6 +104,13 @@ expect "designs with more servers than a Raft group has are compared" 0 "$progra
 tells "  every server is a machine" "voters in a+b+c 1+1+1 1+1+1" "machines 5 7" "The faults hit one Raft group"
 expect "designs with stand-bys are compared" 0 "$program" compare --preset dqlite --nodes 2+1 --nodes 3+2 --only crash --quick --jobs 1
 tells "  which are not called voters" "nodes in a+b"
+expect "a follower loses power" 1 sizes --nodes 3 --nodes 5 --only crash,follower-power --objective 'client.wait_ms<=200ms'
+holds "  its cells say how many requests fail" says_like 'a follower loses power [^a-z]*s [^a-z]*s 3[0-9] % fail [12][0-9] % fail'
+holds "  the value that an objective judged is shown and marked" says_like '<=? ?200ms [0-9.]+ s missed [0-9.]+ s missed'
+holds "  and a design that misses it is not best" lacks "is best"
+expect "designs with more servers than a default queue are compared" 0 "$program" compare --preset rabbitmq --nodes 3 --nodes 5 \
+    --only two-nodes --quick --jobs 1
+tells "  which needs a setting" "A larger Raft group needs quorum_queue.initial_cluster_size: by default, rabbitmq keeps 3 replicas"
 expect "the CSV is the table" 0 sizes --nodes 3 --nodes 5 --only two-nodes --format csv
 holds "  with a column for each design" says_like 'section,row,title,3 nodes,5 nodes.* wait,two-nodes,two nodes fail,DOWN,[0-9.]+ s'
 

@@ -44,8 +44,7 @@ holds "  a bar of several outages says so" grep -q "the longest of [0-9]* in a r
 
 page study compare scenarios/new-address.json --matrix network.loss=1%,2% --runs 2
 tells "a study says what A is" "A, the original scenario (network.loss: not set)"
-holds "  and a row with a long outage gives its length and limit" \
-    says_like "on seed 1, there was no working leader for [0-9.]* s \(this row's limit is [0-9.]* s\)"
+tells "  and that the limit of a long outage varies" "depends on the row's own timeouts"
 
 page stalls test --preset vault --nodes 3 --only slow-disk --runs 1
 holds "a sum of short outages is called a total" says_like "is the total of [0-9]* outages, of which the longest lasted"

@@ -178,23 +178,19 @@ static struct sweep_report report_of(const struct sweep *sweep)
 }
 
 /* Returns the output, with one space for each run of white space. */
-static const char *output_of(const struct sweep *sweep, enum sweep_format format, bool verbose)
+static const char *output_of(const struct sweep *sweep, bool verbose)
 {
-    char *text = NULL;
-    size_t size = 0, kept = 0;
     struct sweep_report report = report_of(sweep);
+    struct doc doc = {.columns = COLUMNS_USUAL};
     report.verbose = verbose;
-    report.out = open_memstream(&text, &size);
-    sweep_print(sweep, report, format);
-    fclose(report.out);
-    for (size_t i = 0; i < size; i++)
-        if (!strchr(" \t\n", text[i]))
-            text[kept++] = text[i];
-        else if (kept && text[kept - 1] != ' ')
-            text[kept++] = ' ';
-    const char *output = str("%.*s", (int)kept, text);
-    free(text);
-    return output;
+    sweep_print_text(&report, &doc);
+    struct text output = {0};
+    for (const char *at = str_take(doc_text(&doc)); *at; at++)
+        if (!strchr(" \t\n", *at))
+            text_bytes(&output, at, 1);
+        else if (output.count && output.data[output.count - 1] != ' ')
+            text_add(&output, " ");
+    return str_take(&output);
 }
 
 /* ---- the verdict ---- */

@@ -3,18 +3,15 @@
 #include <string.h>
 
 #include "sim/cli/command.h"
-#include "sim/cli/shared_flags.h"
+#include "sim/cli/one_sweep.h"
 #include "sim/observe/pool/objectives.h"
 #include "sim/stored/results/scenario.h"
 #include "sim/study/needless/needless.h"
-#include "sim/study/sweep/page.h"
 
 struct merge_flags {
     const char *store;
     struct settings_flag settings;
-    enum sweep_format format;
-    bool verbose;
-    enum colour_mode colour;
+    struct output_flags output;
 };
 
 #define AT(member) offsetof(struct merge_flags, member)
@@ -24,9 +21,9 @@ static const struct flag flags[] = {
     FLAG_OBJECTIVE(AT(settings)),
     FLAG_BACKEND(AT(settings)),
     FLAG_ELECTOR(AT(settings)),
-    FLAG_RUNS_FORMAT(AT(format)),
-    FLAG_VERBOSE(AT(verbose)),
-    FLAG_COLOR(AT(colour)),
+    FLAG_RUNS_FORMAT(AT(output.format)),
+    FLAGS_OUTPUT(AT(output)),
+    FLAG_VERBOSE(AT(output.verbose)),
     {0},
 };
 
@@ -105,17 +102,19 @@ static int print_result(const struct merge *merge, struct sweep *sweep, struct s
     struct replays replays = {
         &merge->scenario, merge->plan.version,       merge->plan.file, &merge->plan.settings, store,
         merge->parts,     .path_count = merge->count};
-    struct sweep_report report = {.program = merge->program,
+    struct sweep_report report = {.sweep = sweep,
+                                  .program = merge->program,
                                   .file = merge->plan.file,
                                   .settings = &merge->plan.settings,
                                   .replays = &replays,
                                   .columns = &merge->columns,
                                   .store = store,
-                                  .verbose = merge->given->verbose,
-                                  .colour = colour_wanted(merge->given->colour),
-                                  .out = stdout};
+                                  .verbose = merge->given->output.verbose};
+    struct outputs delivery = {.given = &merge->given->output};
     needless_evaluate_objective(&sweep->objectives, sweep->scenario, 0);
-    int status = sweep_print(sweep, report, merge->given->format);
+    int status = delivery_check(&delivery);
+    if (status == STATUS_HELD)
+        status = deliver_sweep(&delivery, &report);
     print_missing(merge, sweep->runs);
     replays_close(&replays);
     return status;
@@ -154,7 +153,7 @@ static int join(struct merge *merge, struct error *error)
 {
     columns_open(&merge->columns, &merge->scenario);
     /* A store, if only a temporary one, sorts the rows of CSV. */
-    bool stored = merge->given->store || merge->given->format == SWEEP_CSV;
+    bool stored = merge->given->store || merge->given->output.format == SWEEP_CSV;
     int status = STATUS_USAGE;
     if (stored_objectives_change(&merge->columns, &merge->scenario,
                                  &merge->given->settings.settings, error))
@@ -165,7 +164,7 @@ static int join(struct merge *merge, struct error *error)
 
 static int command(int argc, char **argv)
 {
-    struct merge_flags given = {.store = NULL};
+    struct merge_flags given = {.output.folder.command = "merge"};
     struct merge merge = {.program = argv[0], .given = &given};
     struct error error = {0};
     int operands, status = STATUS_USAGE;

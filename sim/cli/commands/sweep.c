@@ -1,6 +1,5 @@
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
@@ -9,11 +8,10 @@
 #include "sim/base/stopwatch.h"
 #include "sim/base/str.h"
 #include "sim/cli/command.h"
-#include "sim/cli/shared_flags.h"
+#include "sim/cli/one_sweep.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
 #include "sim/study/needless/needless.h"
-#include "sim/study/sweep/page.h"
 
 struct sweep_flags {
     struct seeds_flag seeds;
@@ -22,10 +20,8 @@ struct sweep_flags {
     } shard;
     struct settings_flag settings;
     const char *store, *out, *curves;
-    enum sweep_format format;
+    struct output_flags output;
     uint64_t jobs, budget_ns;
-    bool verbose;
-    enum colour_mode colour;
 };
 
 static bool take_shard(void *field, const char *argument, struct error *error)
@@ -58,14 +54,14 @@ static const struct flag flags[] = {
     FLAGS_SCENARIO(AT(settings)),
     FLAG_STRICT(AT(settings)),
     FLAG_UNTIL_FAILOVER(AT(settings)),
-    FLAG_RUNS_FORMAT(AT(format)),
+    FLAG_RUNS_FORMAT(AT(output.format)),
     {"out", "FILE", "write the output to FILE instead of printing it", take_output,
      .offset = AT(out)},
     {"curves", "FILE",
      "also write percentiles 0 to 100 of the failover times, and the worst seeds, to FILE as JSON",
      take_output, .offset = AT(curves)},
-    FLAG_VERBOSE(AT(verbose)),
-    FLAG_COLOR(AT(colour)),
+    FLAGS_OUTPUT(AT(output)),
+    FLAG_VERBOSE(AT(output.verbose)),
     {0},
 };
 
@@ -90,22 +86,23 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
                          const struct sweep_flags *given, struct error *error)
 {
     struct file_out file = {0}, curves_file = {0};
-    interrupt_watch();
-    if ((given->out && !file_out_open(&file, given->out, error)) ||
+    struct outputs delivery = {.given = &given->output};
+    if (delivery_open(&delivery) != STATUS_HELD ||
+        (given->out && !file_out_open(&file, given->out, error)) ||
         (given->curves && !file_out_open(&curves_file, given->curves, error))) {
         file_out_drop(&file);
+        delivery_close(&delivery);
         return STATUS_OUTPUT;
     }
+    delivery.out = file.stream;
     struct sweep sweep;
-    struct sweep_report report = {.program = program,
+    struct sweep_report report = {.sweep = &sweep,
+                                  .program = program,
                                   .file = plan->columns->scenario->file,
                                   .settings = &given->settings.settings,
                                   .columns = plan->columns,
                                   .store = plan->store,
-                                  .verbose = given->verbose,
-                                  .colour = given->out ? given->colour == COLOUR_ALWAYS
-                                                       : colour_wanted(given->colour),
-                                  .out = given->out ? file.stream : stdout};
+                                  .verbose = given->output.verbose};
     objectives_warn_of_too_few_runs(plan->columns->scenario, range_count(&plan->range));
     double since_s = wall_s();
     plan->totals = totals_new(plan->columns, &plan->range);
@@ -118,7 +115,8 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     if (ran && !interrupt_signal())
         needless_evaluate_objective(&sweep.objectives, sweep.scenario, plan->jobs);
     report.signal_status = status_unless_interrupted(0);
-    int status = ran ? sweep_print(&sweep, report, given->format) : STATUS_OUTPUT;
+    int status = ran ? deliver_sweep(&delivery, &report) : STATUS_OUTPUT;
+    delivery_close(&delivery);
     if (ran && given->curves && !interrupt_signal())
         status = status_with_files(status, write_curves(&sweep, &curves_file, error));
     file_out_drop(&curves_file);
@@ -166,7 +164,7 @@ static int sweep_scenario(const char *program, const struct scenario *scenario, 
     if ((!given->out || check_out(given, &error)) && sweep_can_run(&plan.range, &error)) {
         columns_open(&columns, scenario);
         /* Runs end in any order: a store, if only a temporary one, sorts the rows of CSV. */
-        bool stored = given->store || given->format == SWEEP_CSV;
+        bool stored = given->store || given->output.format == SWEEP_CSV;
         status = (stored ? run_with_store : run_and_print)(program, &plan, given, &error);
         columns_close(&columns);
     }
@@ -177,7 +175,7 @@ static int sweep_scenario(const char *program, const struct scenario *scenario, 
 
 static int command(int argc, char **argv)
 {
-    struct sweep_flags given = {0};
+    struct sweep_flags given = {.output.folder.command = "sweep"};
     const struct scenario_command about = {&command_sweep, &given, &given.settings.settings,
                                            sweep_scenario};
     return scenario_command(&about, argc, argv);

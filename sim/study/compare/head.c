@@ -98,7 +98,7 @@ static const char *describe_undecided_identical_runs(const struct compare_report
                   results_main_value(results, RESULT_FAILOVER)));
 }
 
-void compare_print_head(const struct compare_report *report, struct doc *doc)
+struct head compare_head(const struct compare_report *report, bool on_page)
 {
     const struct variant *a = &report->variants[0], *b = &report->variants[1];
     bool is_finished = !interrupt_signal() && !report->runs->lost;
@@ -115,11 +115,11 @@ void compare_print_head(const struct compare_report *report, struct doc *doc)
         head.objectives = without_flipped(head.objectives, &b->change);
     if (is_finished && head.judgement.word == JUDGED_UNDECIDED)
         head.decision = compare_decision_hint(report, 1);
-    if (doc->format == DOC_HTML && compare_runs_are_identical(report))
+    if (on_page && compare_runs_are_identical(report))
         findings_add_caveat(&head.findings, explain_identical_runs(report, head.changes.count > 0));
     else if (!head.changes.count)
         findings_add_caveat(&head.findings, NO_CHANGE ".");
-    if (doc->format == DOC_HTML && is_finished && head.judgement.word == JUDGED_UNDECIDED &&
+    if (on_page && is_finished && head.judgement.word == JUDGED_UNDECIDED &&
         !compare_runs_are_identical(report))
         findings_add_caveat(&head.findings, describe_undecided_identical_runs(report));
     if (is_finished && stated == VERDICT_PASS)
@@ -127,6 +127,14 @@ void compare_print_head(const struct compare_report *report, struct doc *doc)
     else /* each kind of failed run gets its command below */
         findings_add_caveat(&head.findings,
                             str("From A to B: %s", compare_side_judgement(report, 1).reason));
+    return head;
+}
+
+void compare_print_head(const struct compare_report *report, bool on_page, struct doc *doc)
+{
+    const struct head head = compare_head(report, on_page);
+    bool is_finished = !interrupt_signal() && !report->runs->lost;
     head_print(&head, doc);
-    compare_print_failures(report, stated, doc);
+    compare_print_failures(report, is_finished ? compare_worst_run(report->runs) : VERDICT_PASS,
+                           doc);
 }

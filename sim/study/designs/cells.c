@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/statistics.h"
+#include "sim/show/objectives.h"
 #include "sim/study/designs/parts.h"
 #include "sim/study/standard/run.h"
 
@@ -83,7 +84,31 @@ static const char *words_of_cell(const struct design_cell *cell, const struct cl
     return "?";
 }
 
-static struct design_cell cell_of_trial(const struct design_comparison *all,
+enum objective_state cell_objective_state(const struct design_cell *cell)
+{
+    enum objective_state state = OBJECTIVE_MET;
+    for (size_t i = 0; i < OBJECTIVES_MAX; i++)
+        if (cell->objectives[i] && !cell->objectives[i]->needs_sweep &&
+            cell->objectives[i]->state > state)
+            state = cell->objectives[i]->state;
+    return state;
+}
+
+/* Designs from files may have different objectives, so they are matched by name. */
+static void add_objectives(struct design_comparison *all, const struct objective_answers *answers,
+                           struct design_cell *cell)
+{
+    for (uint32_t i = 0; all->complete && i < answers->count; i++) {
+        const char *name = objective_name_text(&answers->items[i]);
+        if (all->objectives.count < OBJECTIVES_MAX)
+            strs_add_once(&all->objectives, name);
+        for (size_t at = 0; at < all->objectives.count; at++)
+            if (strcmp(all->objectives.items[at], name) == 0)
+                cell->objectives[at] = &answers->items[i];
+    }
+}
+
+static struct design_cell cell_of_trial(struct design_comparison *all,
                                         const struct design_trial *trial)
 {
     const struct fault_sample *samples = trial->samples, *worst = samples;
@@ -111,7 +136,14 @@ static struct design_cell cell_of_trial(const struct design_comparison *all,
         cell.bad_runs += one->state == worst->state && worst->state > CELL_SERVES;
         cell.stuck_runs += one->has_stuck_client;
         zones_down |= one->zones_down;
+        if (one->failed_share > NOTABLE_FAILED_SHARE && worst->state == CELL_SERVES)
+            cell.failed_share = fmax(cell.failed_share, one->failed_share);
     }
+    struct strs sites = {0};
+    for (uint64_t zone = 0; zone < trial->cluster->zones.count; zone++)
+        strs_add(&sites, worst->zones_down >> zone & 1 ? trial->cluster->zones.names[zone] : "");
+    cell.worst_sites = strs_and(sites);
+    add_objectives(all, &trial->row->outcome.sweep.objectives, &cell);
     if (cell.runs < trial->runs && cell.state < CELL_UNKNOWN)
         cell.state = CELL_UNKNOWN;
     if (cell.state == CELL_SERVES)
@@ -128,8 +160,7 @@ static struct design_cell cell_of_trial(const struct design_comparison *all,
     return cell;
 }
 
-static struct design_cell cell_of_row(const struct design_comparison *all,
-                                      const struct standard_row *row)
+static struct design_cell cell_of_row(struct design_comparison *all, const struct standard_row *row)
 {
     for (const struct design_trial *one = all->trials; one < all->trials + all->trial_count; one++)
         if (one->row == row)

@@ -5,6 +5,7 @@
 
 #include "sim/base/selection.h"
 #include "sim/base/str.h"
+#include "sim/observe/run/objective.h"
 #include "sim/observe/run/state.h"
 #include "sim/study/starter/starter.h"
 
@@ -44,6 +45,10 @@ struct design_cell {
     const char *words; /* as the table prints it: "1.9 s", "DOWN", "eu DOWN", "DOWN in 2/25", "-" */
     const char *note;  /* a sentence on why it is absent, or on what its "*" means; else NULL */
     double wait_ms;    /* the median over the runs of the clients' longest wait */
+    /* The highest client.failed_share of a run, if it is over 5 % although writes resume; else 0.
+     */
+    double failed_share;
+    const struct objective_answer *objectives[OBJECTIVES_MAX]; /* by all->objectives; or NULL */
     uint64_t runs, bad_runs; /* `bad_runs` have `state`, if that is worse than CELL_SERVES */
     uint64_t sites_down;     /* the most sites that one run left without writes */
     uint64_t stuck_runs;     /* a client waited for the repair, although all partitions worked */
@@ -57,7 +62,8 @@ struct design_cell {
     const char *scenario_text;       /* without them */
     uint64_t worst_seed;
     double worst_wait_ms;
-    const char *command; /* the shell command that explains that run */
+    const char *worst_sites; /* the sites that it left without writes, such as "eu and ap" */
+    const char *command;     /* the shell command that explains that run */
 };
 
 struct design_row {
@@ -106,6 +112,7 @@ struct design_comparison {
     const struct design *best;   /* no worse than any other in any row, or NULL */
     const struct design *chosen; /* the smallest that meets the objectives, or NULL */
     struct strs notes;           /* whole sentences for below the table */
+    struct strs objectives;      /* such as "client.wait_ms <= 3s" */
     bool has_objectives;
     bool complete; /* every run was made */
     bool crashed;  /* raftsim itself did, on some seed */

@@ -266,20 +266,27 @@ bool acknowledges_in_one_site(const struct design_comparison *all, size_t design
     return false;
 }
 
-/* The notes on rows that the table hides say this themselves. */
+/* Designs with the same outages share a note. */
 static void note_consumers(struct design_comparison *all)
 {
+    const char *outages[DESIGNS_MAX];
     for (size_t i = 0; i < all->count; i++) {
         const struct cluster_spec *cluster = all->designs[i].cluster;
         struct strs titles = {0};
         for (size_t row = 0; row < all->folded_count; row++)
             strs_add(&titles, IF(all->folded[row].cells[i].only_consumers, "\"%s\"",
                                  all->folded[row].cells[i].fault_title));
-        strs_add(&all->notes, IF(titles.count, "With %s, only consumers are down under %s.%s",
-                                 str_escaped(all->designs[i].name), strs_and(titles),
-                                 IF(cluster->offsets_replicas < cluster->replicas,
-                                    " " OFFSETS_TOPIC " has only %s.",
-                                    str_counted(cluster->offsets_replicas, "replica"))));
+        outages[i] =
+            IF(titles.count, "only consumers are down under %s.%s", strs_and(titles),
+               IF(cluster->offsets_replicas < cluster->replicas, " " OFFSETS_TOPIC " has only %s.",
+                  str_counted(cluster->offsets_replicas, "replica")));
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        struct strs names = {0};
+        for (size_t k = 0; k < all->count; k++)
+            if (strcmp(outages[k], outages[i]) == 0)
+                strs_add(&names, str_escaped(all->designs[k].name));
+        strs_add_once(&all->notes, IF(*outages[i], "With %s, %s", strs_and(names), outages[i]));
     }
 }
 
@@ -381,13 +388,15 @@ static bool shows_single_latency(const struct design_comparison *all)
 
 void add_design_notes(struct design_comparison *all)
 {
-    bool has_down = false, has_site_down = false, has_cut = false, has_star = false;
+    bool has_failures = false, has_down = false, has_site_down = false, has_cut = false,
+         has_star = false;
     for (const struct design_row *row = all->rows; row < rows_end(all); row++) {
         has_cut |= row->kind == FAULT_BETWEEN_SITES;
         for (const struct design_cell *cell = row->cells; cell < row->cells + all->count; cell++) {
             has_down |= cell->state == CELL_DOWN || cell->state == CELL_SITES_DOWN;
             has_site_down |= cell->state == CELL_SITES_DOWN;
             has_star |= cell->lacks_controller;
+            has_failures |= cell->failed_share > 0;
         }
     }
     const struct strs earlier = all->notes;
@@ -396,6 +405,8 @@ void add_design_notes(struct design_comparison *all)
              IF(has_site_down,
                 "\"1 site DOWN\", or a site's name: only the clients there cannot write."),
              IF(has_star, "*Writes go on, but no broker can be replaced."),
+             IF(has_failures, "If over 5 %% of a client's requests fail, the cell has the share in "
+                              "the worst run."),
              IF(has_cut, "In a cut, each site has a client, which prefers the nodes of its site."),
              IF(all->site_count > 1 && all->designs->cluster->brokers,
                 "A cut between sites is not tested for clusters with brokers."),

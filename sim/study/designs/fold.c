@@ -1,9 +1,9 @@
 /* Folds similar rows into one, which has the worst cell of each design. A fault keeps its own row
  * if folding would hide that a design does not survive it. */
+#include <math.h>
 #include <string.h>
 
 #include "sim/observe/measure/metric.h"
-#include "sim/study/designs/gaps.h"
 #include "sim/study/designs/parts.h"
 
 enum group { GROUP_OWN_ROW, GROUP_LEADER, GROUP_CUTS, GROUP_OTHERS, GROUP_HIDDEN };
@@ -20,15 +20,6 @@ static bool all_cells_are(const struct design_comparison *all, const struct desi
         if (row->cells[i].state != state && row->cells[i].state != CELL_ABSENT)
             return false;
     return true;
-}
-
-static bool any_cell_is(const struct design_comparison *all, const struct design_row *row,
-                        enum cell_state state)
-{
-    for (size_t i = 0; i < all->count; i++)
-        if (row->cells[i].state == state)
-            return true;
-    return false;
 }
 
 static bool is_like_a_crash(const struct design_comparison *all, const struct design_row *row)
@@ -58,17 +49,17 @@ static enum group group_of(const struct design_comparison *all, const struct des
         return GROUP_CUTS;
     if (row->kind != FAULT_STANDARD || all->row_count == 1)
         return GROUP_OWN_ROW;
-    if (row->exceeds_redundancy)
-        return any_cell_is(all, row, CELL_LOSES_DATA) ? GROUP_OWN_ROW : GROUP_HIDDEN;
-    if (all_cells_are(all, row, CELL_ABSENT))
+    for (size_t i = 0; row->exceeds_redundancy && i < all->count; i++)
+        if (row->cells[i].state == CELL_LOSES_DATA ||
+            cell_objective_state(&row->cells[i]) != OBJECTIVE_MET)
+            return GROUP_OWN_ROW;
+    if (row->exceeds_redundancy || all_cells_are(all, row, CELL_ABSENT))
         return GROUP_HIDDEN;
     if (is_like_a_crash(all, row))
         return metric_list_contains("crash power pause partition one-way", row->name)
                    ? GROUP_LEADER
                    : GROUP_OTHERS;
-    /* A note tells these two. */
-    bool is_same_for_all = is_always_down(all, row) || all_cells_are(all, row, CELL_UNKNOWN);
-    return is_same_for_all ? GROUP_HIDDEN : GROUP_OWN_ROW;
+    return all_cells_are(all, row, CELL_UNKNOWN) ? GROUP_HIDDEN : GROUP_OWN_ROW;
 }
 
 bool is_worse_cell(const struct design_cell *one, const struct design_cell *other)
@@ -91,6 +82,19 @@ static struct design_row *add_folded_row(struct design_comparison *all,
     return &all->folded[all->folded_count++];
 }
 
+/* Either may be NULL. An unknown value that misses its limit is the worst. */
+static const struct objective_answer *worse_answer(const struct objective_answer *one,
+                                                   const struct objective_answer *other)
+{
+    if (!one || !other)
+        return one ? one : other;
+    if (one->state != other->state)
+        return one->state > other->state ? one : other;
+    if (!one->value.known || !other->value.known)
+        return one->value.known == (one->state == OBJECTIVE_MET) ? one : other;
+    return (one->value.number > other->value.number) == is_upper_bound(one->limit) ? one : other;
+}
+
 static void fold_into(const struct design_comparison *all, struct design_row *folded,
                       const struct design_row *row)
 {
@@ -102,11 +106,32 @@ static void fold_into(const struct design_comparison *all, struct design_row *fo
         /* Each cut may stop another site, so the cell can name none. */
         bool has_two_outages =
             cell->state == CELL_SITES_DOWN && row->cells[i].state == CELL_SITES_DOWN;
-        if (is_worse_cell(&row->cells[i], cell))
-            *cell = row->cells[i];
+        const struct design_cell before = *cell, *added = &row->cells[i];
+        if (is_worse_cell(added, cell))
+            *cell = *added;
+        if (cell->state == CELL_SERVES)
+            cell->failed_share = fmax(before.failed_share, added->failed_share);
+        for (size_t k = 0; k < all->objectives.count; k++)
+            cell->objectives[k] = worse_answer(before.objectives[k], added->objectives[k]);
         if (has_two_outages)
             cell->words = str("%s DOWN", str_counted(cell->sites_down, "site"));
     }
+}
+
+/* Otherwise one failure would seem to cost more than two, which are plain crashes. */
+static void note_slowest_way(struct design_comparison *all, const struct design_row *folded)
+{
+    const struct design_row *crash = crash_row(all);
+    struct strs slowest = {0}, waits = {0};
+    for (size_t i = 0; crash && i < all->count; i++) {
+        const struct design_cell *cell = &folded->cells[i];
+        if (cell->wait_ms > 2 * crash->cells[i].wait_ms)
+            strs_add_once(&slowest, str("\"%s\"", cell->fault_title));
+        strs_add_once(&waits, crash->cells[i].words);
+    }
+    strs_add(&all->notes,
+             IF(slowest.count, "The first row shows its slowest way, %s. A plain crash takes %s.",
+                strs_or(slowest), strs_or(waits)));
 }
 
 static void add_group(struct design_comparison *all, enum group group)
@@ -124,6 +149,7 @@ static void add_group(struct design_comparison *all, enum group group)
         folded->title =
             str("%s fails (%zu ways)", all->designs->cluster->brokers ? "a broker" : "the leader",
                 folded->fault_count);
+        note_slowest_way(all, folded);
     } else if (group == GROUP_CUTS) {
         folded->name = "cuts";
         folded->title = "two sites are cut apart";
@@ -141,41 +167,23 @@ static void add_own_rows(struct design_comparison *all, bool of_standard_faults)
             add_folded_row(all, row);
 }
 
-static bool stops_only_consumers(const struct design_comparison *all, const struct design_row *row)
-{
-    for (size_t i = 0; i < all->count; i++)
-        if (!row->cells[i].only_consumers)
-            return false;
-    return true;
-}
-
 static void note_hidden_rows(struct design_comparison *all)
 {
-    struct strs down = {0}, unknown = {0}, reasons = {0};
+    struct strs down = {0};
     const char *restart = NULL;
     for (const struct design_row *row = all->rows; row < rows_end(all); row++) {
         if (group_of(all, row) != GROUP_HIDDEN)
             continue;
         if (is_always_down(all, row))
-            strs_add(&down, str("\"%s\"%s", row->title,
-                                IF(stops_only_consumers(all, row), " (for consumers only)")));
-        if (is_always_down(all, row) && row->exceeds_redundancy &&
-            strcmp(row->name, "full-restart") == 0)
+            strs_add(&down, str("\"%s\"", row->title));
+        if (is_always_down(all, row) && strcmp(row->name, "full-restart") == 0)
             restart = row->title;
-        if (row->exceeds_redundancy || !any_cell_is(all, row, CELL_UNKNOWN))
-            continue;
-        strs_add(&unknown, str("\"%s\"", row->title));
-        for (size_t i = 0; i < all->count; i++)
-            if (row->cells[i].state == CELL_UNKNOWN)
-                strs_add_once(&reasons, row->cells[i].note);
     }
     strs_add(&all->notes, IF(down.count, "Every design is down under %s.", strs_and(down)));
     strs_add(&all->notes, IF(restart,
                              "No cluster can write while all its nodes are down, so \"%s\" only "
                              "tests for lost data.",
                              restart));
-    strs_add(&all->notes, IF(unknown.count && all->complete, NO_RESULT_NOTE "%s. %s",
-                             strs_or(unknown), strs_join(reasons, " ")));
 }
 
 void fold_design_rows(struct design_comparison *all)

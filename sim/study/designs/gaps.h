@@ -1,11 +1,8 @@
-/* Says on the page of a design review which faults have no result, and why. */
+/* Says which faults have no result, and why. */
 #ifndef SIM_STUDY_DESIGNS_GAPS_H
 #define SIM_STUDY_DESIGNS_GAPS_H
 
 #include "sim/study/designs/designs.h"
-
-/* Begins the note on the faults that the table hides for lack of a result. */
-#define NO_RESULT_NOTE "No design has a result for "
 
 /* Returns sentences on how many faults have a result, or "" if all have. */
 const char *designs_describe_coverage(const struct design_comparison *all);

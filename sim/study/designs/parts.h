@@ -5,6 +5,8 @@
 #include "sim/study/designs/designs.h"
 #include "sim/study/standard/standard.h"
 
+#define NOTABLE_FAILED_SHARE 0.05
+
 static inline const struct design_row *rows_end(const struct design_comparison *all)
 {
     return all->row_count ? all->rows + all->row_count : all->rows;
@@ -19,7 +21,7 @@ struct fault_sample {
     bool lacks_controller, only_consumers, is_unsafe, is_wrong_model;
     bool has_stuck_client; /* it waited for the repair, although all partitions worked */
     bool done;
-    double wait_ms;
+    double wait_ms, failed_share;
 };
 /* Also clears the padding, because workers send the struct as bytes. */
 void sample_fault(const struct run *run, const struct design_trial *trial,
@@ -53,6 +55,8 @@ void fill_design_rows(struct design_comparison *all);
 size_t site_of_zone(const struct design_comparison *all, const struct cluster_spec *cluster,
                     uint64_t zone);
 const char *wait_text(double ms);
+/* Returns the most serious state of the cell's objectives; OBJECTIVE_MET if it has none. */
+enum objective_state cell_objective_state(const struct design_cell *cell);
 
 /* ---- fold.c ---- */
 

@@ -142,6 +142,7 @@ void sample_fault(const struct run *run, const struct design_trial *trial,
     double seen_ms = run_metric(run, "client.wait_ms");
     double ms = ms_without_repairs(run->measures, "client.wait_ms", seen_ms);
     sample->wait_ms = isfinite(ms) && !sample->has_stuck_client ? ms : seen_ms;
+    sample->failed_share = run_metric(run, "client.failed_share");
 }
 
 /* ---- write latency ---- */

@@ -6,6 +6,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/scenario/group_size.h"
 #include "sim/study/designs/parts.h"
 
 /* Times differ only if one is this much longer, and longer by more than the runs can resolve. The
@@ -186,11 +187,22 @@ static struct lead lead_in_latency(const struct design_comparison *all, size_t o
     return most;
 }
 
+static bool fails_more_requests(const struct design_comparison *all, size_t one, size_t other)
+{
+    for (const struct design_row *row = all->rows; row < rows_end(all); row++)
+        if (row->cells[other].state == CELL_SERVES &&
+            is_notably_longer(row->cells[one].failed_share, row->cells[other].failed_share,
+                              NOTABLE_FAILED_SHARE))
+            return true;
+    return false;
+}
+
 static bool is_no_worse(const struct design_comparison *all, size_t one, size_t other)
 {
     return all->designs[one].machines <= all->designs[other].machines && covers(all, one, other) &&
            acknowledges_in_one_site(all, one) <= acknowledges_in_one_site(all, other) &&
-           lead_in_waits(all, other, one).ratio <= 0 && lead_in_latency(all, other, one).ratio <= 0;
+           !fails_more_requests(all, one, other) && lead_in_waits(all, other, one).ratio <= 0 &&
+           lead_in_latency(all, other, one).ratio <= 0;
 }
 
 /* ---- the order ---- */
@@ -295,6 +307,7 @@ static const char *site_of_row(const struct design_row *row)
 static const char *name_fault(const struct design_comparison *all, const struct design_row *row)
 {
     static const char *const phrases[FAULT_NONE] = {
+        [FAULT_OF_FOLLOWER] = "a follower's power loss",
         [FAULT_OF_TWO_NODES] = "two nodes down",
         [FAULT_IN_MAINTENANCE] = "a failure during maintenance",
         [FAULT_OF_TWO_REPLICAS] = "two brokers down",
@@ -330,8 +343,9 @@ static struct strs list_gains(const struct design_comparison *all, size_t one, s
     struct strs gains = {0};
     bool has_crash = false, has_two_nodes = false;
     for (const struct design_row *row = all->rows; row < rows_end(all); row++) {
-        bool is_implied = (has_crash && row->kind == FAULT_STANDARD) ||
-                          (has_two_nodes && row->kind == FAULT_IN_MAINTENANCE);
+        bool is_implied =
+            (has_crash && (row->kind == FAULT_STANDARD || row->kind == FAULT_OF_FOLLOWER)) ||
+            (has_two_nodes && row->kind == FAULT_IN_MAINTENANCE);
         if (!survives_better(all, row, one, other) || is_implied)
             continue;
         has_crash |= row == crash_row(all);
@@ -529,12 +543,13 @@ static const char *describe_latency(const struct ranking *ranking)
               str_number(most.other_ms, 0));
 }
 
-/* Sets all->best, unless several designs are no worse than any other. */
+/* Sets all->best, unless several designs are no worse than any other. It must meet the objective.
+ */
 static const char *choose_best(struct design_comparison *all, const struct ranking *ranking)
 {
     struct strs names = {0};
     for (const size_t *one = ranking->order; one < ranking->order + all->count; one++) {
-        bool is_best = true;
+        bool is_best = !all->designs[*one].missed.count && !all->designs[*one].undecided.count;
         for (size_t other = 0; other < all->count; other++)
             is_best &= other == *one || is_no_worse(all, *one, other);
         if (is_best) {
@@ -545,8 +560,9 @@ static const char *choose_best(struct design_comparison *all, const struct ranki
     if (names.count == all->count)
         return "The designs differ by less than 20 % in every row.";
     if (names.count > 1)
-        return str("%s are alike, and no worse than the others in any row.", strs_and(names));
-    return IF(names.count, "%s is best: it is no worse in any row.", *names.items);
+        return str("%s are alike, and in no row 20 %% worse than the others.", strs_and(names));
+    return IF(names.count, "%s is best: in no row is it 20 %% worse than another design.",
+              *names.items);
 }
 
 static const char *describe_uncovered_faults(const struct design_comparison *all)
@@ -592,6 +608,21 @@ static void choose_by_objectives(struct design_comparison *all, const struct ran
     strs_add(&all->verdict, strs_join(others, " "));
 }
 
+/* More servers do not enlarge the Raft groups of such a system. */
+static const char *describe_default_group(const struct design_comparison *all)
+{
+    for (const struct design *one = all->designs; one < all->designs + all->count; one++) {
+        const struct cluster_spec *cluster = one->cluster;
+        uint32_t usual = group_size_by_default(cluster->preset->name);
+        if (usual && count_spec_voters(cluster) > max_u64(usual, 3))
+            return str("A larger Raft group needs %s: by default, %s keeps %s, however many "
+                       "machines there are.",
+                       group_size_key_of(cluster->preset->name), cluster->preset->name,
+                       str_counted(usual, "replica"));
+    }
+    return "";
+}
+
 static bool has_unknown_facts(const struct design_comparison *all)
 {
     for (size_t i = 0; i < all->count; i++)
@@ -625,6 +656,7 @@ void judge_designs(struct design_comparison *all)
     for (size_t part = 0; part < countof(parts); part++)
         for (size_t i = 0; i < all->count; i++)
             strs_add(&all->verdict, parts[part](&ranking, ranking.order[i]));
+    strs_add(&all->verdict, describe_default_group(all));
     strs_add(&all->verdict, describe_latency(&ranking));
     if (all->count > 1)
         strs_add(&all->verdict, choose_best(all, &ranking));

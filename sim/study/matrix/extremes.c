@@ -72,6 +72,23 @@ static uint64_t prefer_harmless_rows(const struct matrix *matrix, uint64_t rows)
     return clean ? clean : rows;
 }
 
+/* With few runs, a slow row may be unbeaten by chance. So a best row must not be behind one of the
+ * `beaten` rows in the main metric, unless all best rows are. */
+static uint64_t without_slower_rows(const struct matrix *matrix, uint64_t best, uint64_t beaten)
+{
+    const struct metric_series *metric = matrix->main_metric;
+    uint64_t kept = best;
+    for (uint32_t row = 0; metric && row < matrix->table.count; row++)
+        for (uint64_t left = beaten; left; left &= left - 1) {
+            const struct table_statistic *own = metric->values[row],
+                                         *theirs = metric->values[first_row_in_set(left)];
+            double gap = (own->value - theirs->value) * (metric->worse == WORSE_LOWER ? -1 : 1);
+            if (own->known && theirs->known && gap > 0)
+                kept &= ~row_bit(row);
+        }
+    return kept ? kept : best;
+}
+
 /* Returns `rows` without the parameter combinations that got `rating` when compared with the
  * reference scenario A. A combination named best must not be worse than A, and one named worst must
  * not be better. */
@@ -115,8 +132,9 @@ struct extremes matrix_find_best_and_worst(const struct matrix *matrix)
     if (!(best_ignoring_timeouts & best) && best_ignoring_timeouts != all)
         extremes.better_but_risky = best_ignoring_timeouts;
     if (!extremes.traded && best_ignoring_timeouts != all)
-        extremes.best =
-            without_rows_rated(matrix, prefer_harmless_rows(matrix, best), RATING_WORSE);
+        extremes.best = without_slower_rows(
+            matrix, without_rows_rated(matrix, prefer_harmless_rows(matrix, best), RATING_WORSE),
+            prefer_harmless_rows(matrix, with[OBSTACLE_NONE]) & ~best);
     if (best && !(worst & best))
         extremes.worst = without_rows_rated(matrix, worst, RATING_BETTER);
     return extremes;

@@ -13,14 +13,6 @@ static enum verdict row_verdict(const struct matrix *matrix, uint32_t row)
                               sweep_worst_run(row_sweep(matrix, row)));
 }
 
-static enum judgement_word side_word(const struct compare_report *report, uint32_t side)
-{
-    const struct variant *variant = &report->variants[side];
-    int status = verdict_status(compare_side_verdict(report, side));
-    return report->is_gate || status ? judgement_word_for(status, compare_side_light(variant))
-                                     : compare_side_word(variant);
-}
-
 enum judgement_word matrix_row_word(const struct matrix *matrix, uint32_t row)
 {
     const struct compare_report *report = matrix->report;
@@ -29,7 +21,7 @@ enum judgement_word matrix_row_word(const struct matrix *matrix, uint32_t row)
         judgement_word_for(verdict_status(row_verdict(matrix, row)), matrix->table.rows[row].light);
     if (!report->is_gate || runs_verdict(report->runs, side) != VERDICT_PASS)
         return own;
-    enum judgement_word against_a = side ? side_word(report, side) : JUDGED_PASS;
+    enum judgement_word against_a = side ? compare_gate_word(report, side) : JUDGED_PASS;
     return against_a == JUDGED_PASS && own != JUDGED_PASS ? JUDGED_WARN : against_a;
 }
 
@@ -138,9 +130,9 @@ static uint32_t worst_side(const struct compare_report *report)
     for (uint32_t side = 2; side < report->side_count; side++) {
         enum verdict own = compare_side_verdict(report, side),
                      other = compare_side_verdict(report, worst);
-        if (own != other
-                ? own < other
-                : seriousness[side_word(report, side)] > seriousness[side_word(report, worst)])
+        if (own != other ? own < other
+                         : seriousness[compare_gate_word(report, side)] >
+                               seriousness[compare_gate_word(report, worst)])
             worst = side;
     }
     return worst;
@@ -150,7 +142,7 @@ static struct judgement judge_against_original(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;
     uint32_t worst = worst_side(report), rows = 0;
-    enum judgement_word word = side_word(report, worst);
+    enum judgement_word word = compare_gate_word(report, worst);
     if (word == JUDGED_PASS || word == JUDGED_SAME) {
         const struct judgement own = judge_worst_rows(matrix);
         bool has_problem = own.word != JUDGED_PASS;
@@ -160,7 +152,7 @@ static struct judgement judge_against_original(const struct matrix *matrix)
                                     has_problem ? str(", but %s", own.reason) : "."));
     }
     for (uint32_t side = 1; side < report->side_count; side++)
-        rows += side_word(report, side) == word;
+        rows += compare_gate_word(report, side) == word;
     const char *count = describe_row_count(report->is_gate ? count_rows(matrix, word) : rows,
                                            matrix->table.count, word);
     const struct judgement own = compare_side_judgement(report, worst);
@@ -176,8 +168,9 @@ uint32_t matrix_deciding_row(const struct matrix *matrix)
     if (!report->judged || compare_worst_run(report->runs) != VERDICT_PASS)
         return worst_row(matrix);
     uint32_t side = worst_side(report);
-    return judgement_word_light(side_word(report, side)) == LIGHT_GREEN ? worst_row(matrix)
-                                                                        : side - report->first_row;
+    return judgement_word_light(compare_gate_word(report, side)) == LIGHT_GREEN
+               ? worst_row(matrix)
+               : side - report->first_row;
 }
 
 struct judgement matrix_judgement(const struct matrix *matrix)
@@ -198,4 +191,30 @@ struct judgement matrix_judgement(const struct matrix *matrix)
                                                   : judge_failed_runs(report, verdict);
     judgement.word = judgement_word_for(verdict_status(verdict), matrix_light(matrix));
     return judgement;
+}
+
+/* Outside a gate, a row may fail alone and still pass in JUnit, so a property has its own word. */
+struct study_table table_of_matrix(const struct matrix *matrix)
+{
+    const struct compare_report *report = matrix->report;
+    struct study_table table = compare_begin_table(report, matrix_head(matrix, false));
+    if (table.count)
+        return table;
+    if (report->first_row)
+        table_add_cell(&table, compare_side_cell(report, 0));
+    for (uint32_t row = 0, side = report->first_row; row < matrix->table.count; row++, side++) {
+        struct cell cell = report->judged
+                               ? compare_side_cell(report, side)
+                               : (struct cell){.grade = grade_of(row_verdict(matrix, row)),
+                                               judge_row(matrix, row),
+                                               .command = text_of(&matrix->table.rows[row].command),
+                                               .sweep = row_sweep(matrix, row)};
+        const char *word = judgement_word_name(matrix_row_word(matrix, row));
+        cell.name = settings_of_side(report, side);
+        if (!report->judged)
+            cell.judgement.word = matrix_row_word(matrix, row);
+        junit_add_property(&table.junit, "row", str("%s: %s", cell.name, word));
+        table_add_cell(&table, cell);
+    }
+    return table;
 }

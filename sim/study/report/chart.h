@@ -36,9 +36,8 @@ struct chart {
     void (*fill)(const struct study *study, struct diagram *diagram);
     /* Instead of `fill` and `caption`, if the words depend on what is drawn. */
     struct chart_words (*fill_and_describe)(const struct study *study, struct diagram *diagram);
-    /* Instead of those, for what is no diagram: draws it, and says in `words` what it shows. */
-    enum drawn (*draw)(const struct study *study, const char *folder, struct text *words,
-                       struct error *error);
+    /* Instead of those, for what is no diagram: draws it, and returns what it shows, or "". */
+    const char *(*draw)(const struct study *study, struct site *site);
 };
 
 #define ROW(name) extern const struct chart chart_##name;

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "sim/study/report/parts.h"
+#include "sim/study/report/report.h"
 
 static const char *const quantile_names[QUANTILES] = {"p50", "p90", "p99", "p999"};
 

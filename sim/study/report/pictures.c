@@ -4,28 +4,24 @@
 
 #include "sim/study/report/parts.h"
 
-static enum drawn draw_one(const struct study *study, const char *folder, struct picture *picture,
-                           struct text *words, struct error *error)
+/* Returns what the chart shows, or "" if it is empty. */
+static const char *draw_one(const struct report_page *page, struct picture *picture)
 {
     const struct chart *chart = picture->chart;
     struct diagram diagram = {.count = 0};
-    enum drawn drawn = DRAWN;
     if (chart->draw)
-        return chart->draw(study, folder, words, error);
+        return chart->draw(page->study, page->site);
     if (chart->fill)
-        chart->fill(study, &diagram);
+        chart->fill(page->study, &diagram);
     else
-        picture->about = chart->fill_and_describe(study, &diagram);
-    if (diagram.count > 0) {
-        diagram_prefix_title(&diagram, study->title);
-        text_add(words, "%s: %s", text_of(&diagram.title), text_of(&diagram.note));
-        for (size_t i = 0; i < diagram.count; i++)
-            if (diagram.series[i].kind == SERIES_MARK)
-                text_add(words, ", %s", diagram.series[i].name);
-        drawn = diagram_draw(&diagram, folder, chart->name, error);
-    }
-    diagram_close(&diagram);
-    return drawn;
+        picture->about = chart->fill_and_describe(page->study, &diagram);
+    diagram_prefix_title(&diagram, page->study->title);
+    struct strs words =
+        STRS(IF(diagram.count, "%s: %s", text_of(&diagram.title), text_of(&diagram.note)));
+    for (size_t i = 0; i < diagram.count; i++)
+        strs_add(&words, IF(diagram.series[i].kind == SERIES_MARK, "%s", diagram.series[i].name));
+    site_add_chart(page->site, &diagram, chart->name, NULL);
+    return strs_join(words, ", ");
 }
 
 /* The verdict states its own subject. Returns a sentence on the one that the page chose instead. */
@@ -63,21 +59,17 @@ static void introduce_subject(struct report_page *page)
         *first = SENTENCES(describe_subject(page->study), *first);
 }
 
-enum drawn pictures_draw(struct report_page *page, struct error *error)
+void pictures_draw(struct report_page *page)
 {
-    enum drawn all = DRAWN;
     bool passed = sweep_judgement(&page->study->report).word == JUDGED_PASS;
     bool answered[ANSWER_KINDS] = {[ANSWERS_DETAIL] = true, [ANSWERS_WHEN] = !passed};
-    for (size_t i = 0; i < chart_count() && all != DRAWN_FAILED; i++) {
+    for (size_t i = 0; i < chart_count(); i++) {
         const struct chart *chart = chart_at(i);
-        struct text words = {0};
         struct picture one = {chart, answered[chart->answers] ? chart->place : PLACE_LEAD,
                               .about.caption = chart->caption};
-        enum drawn drawn = draw_one(page->study, page->folder, &one, &words, error);
-        all = drawn > all ? drawn : all;
-        if (!words.count)
+        one.words = draw_one(page, &one);
+        if (!*one.words)
             continue;
-        one.words = str_take(&words);
         page->pictures = str_scope_grow(page->pictures, page->picture_count, sizeof one);
         page->pictures[page->picture_count++] = one;
         /* On a PASS, the next chart takes the place of one that became a sentence. */
@@ -85,17 +77,16 @@ enum drawn pictures_draw(struct report_page *page, struct error *error)
         answered[ANSWERS_HOW] |= passed && answered[ANSWERS_WHEN];
     }
     introduce_subject(page);
-    page->drawn = all <= DRAWN_NO_PNG;
-    return all;
+    page->drawn = page->site->drawn <= DRAWN_NO_PNG;
 }
 
-void add_figures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
+void add_figures(const struct report_page *report_page, enum chart_place place)
 {
     for (size_t i = 0; i < report_page->picture_count && report_page->drawn; i++) {
         const struct picture *picture = &report_page->pictures[i];
         if (picture->place == place && !picture->about.sentence)
-            web_figure(doc, &(struct web_figure){report_page->folder, picture->chart->name,
-                                                 picture->words, picture->about.caption});
+            site_add_figure(report_page->site, picture->chart->name, picture->words,
+                            picture->about.caption);
     }
 }
 
@@ -112,7 +103,7 @@ void add_pictures(const struct report_page *report_page, enum chart_place place,
 {
     DOC_SAY(doc, sentences_for_charts(report_page, place));
     doc_print(doc, "<div class=\"figures\">\n");
-    add_figures(report_page, place, doc);
+    add_figures(report_page, place);
     doc_print(doc, "</div>\n");
 }
 

@@ -5,8 +5,11 @@
 #include "sim/study/report/study.h"
 
 void report_declare_files(struct out_folder *folder, const struct scenario *scenario);
-/* Writes the HTML report into `folder`: its charts, the pages of single runs, and index.html. `of`
- * points to a struct study. This is a callback for drawing_wanted.of_folder. */
-enum drawn report_write(const void *of, const char *folder, const char *name, struct error *error);
+/* For these three, `study` points to a struct study. The page has its charts, and links to runs. */
+void report_write_page(const void *study, struct site *site);
+/* Prints the verdict and the main results. */
+void report_print(const void *study, struct doc *doc);
+/* Writes a row for each metric of each sweep. */
+void report_write_csv(const void *study, FILE *out);
 
 #endif

@@ -3,37 +3,14 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "sim/base/file.h"
-#include "sim/explain/page/picture/run.h"
 #include "sim/study/report/parts.h"
-
-bool run_pages_write(struct report_page *page, struct error *error)
-{
-    const struct study *study = page->study;
-    const char *folder = str("%s/runs", page->folder);
-    bool ok = directories_make(folder, error);
-    for (uint32_t i = 0; ok && i < study->kept_count; i++) {
-        struct text file = {0};
-        struct picture_plan plan = {.scenario = &study->own.scenario,
-                                    .seed = study->kept[i],
-                                    .program = study->report.program,
-                                    .settings = study->report.settings,
-                                    .folder = folder,
-                                    .name = study->own.scenario.given_name};
-        struct str_scope scope = str_scope_begin();
-        ok = picture_write(&plan, &file, error);
-        str_scope_end(scope);
-        page->run_files[i] = str_take(&file);
-    }
-    return ok;
-}
 
 void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc)
 {
     const char *words = str("seed %" PRIu64, seed);
     for (uint32_t i = 0; i < report_page->study->kept_count; i++)
         if (report_page->study->kept[i] == seed)
-            words = str("<a href=\"runs/%s\">%s</a>", report_page->run_files[i], words);
+            words = html_link(report_page->run_files[i], words);
     doc_print(doc, "%s", words);
 }
 
@@ -58,7 +35,7 @@ static void add_run_picker(const struct report_page *report_page, const struct s
     doc_print(doc, "<div class=\"scatter\" data-chart='");
     add_scatter_json(scatter, doc_text(doc));
     doc_print(doc, "'>\n");
-    add_figures(report_page, PLACE_SCATTER, doc);
+    add_figures(report_page, PLACE_SCATTER);
     doc_print(doc, "<div class=\"cursor\" hidden></div>\n<div>\n"
                    "<p role=\"status\">This command plots any seed:</p>\n");
     DOC_COMMAND(doc, sweep_seed_command(&report_page->study->report, "plot",
@@ -102,7 +79,7 @@ void part_runs(const struct report_page *report_page, struct doc *doc)
     if (has_picker)
         add_run_picker(report_page, &scatter, doc);
     else if (drawn)
-        add_figures(report_page, PLACE_SCATTER, doc);
+        add_figures(report_page, PLACE_SCATTER);
     DOC_SAY(doc, scatter.sentence);
     if (study->kept_count)
         list_timelines(report_page, doc);

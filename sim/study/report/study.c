@@ -6,6 +6,7 @@
 #include "sim/show/ending.h"
 #include "sim/study/compare/cards.h"
 #include "sim/study/compare/limit_charts.h"
+#include "sim/study/table/worst.h"
 
 /* ---- groups ---- */
 
@@ -126,7 +127,7 @@ bool study_compare(struct study *study, struct error *error)
     const struct group *group = study_main_group(study);
     if (!group || !study->other_count)
         return true;
-    /* report_write finds a store that has failed. */
+    /* report_write_page finds a store that has failed. */
     for (struct source *other = study->others; other < study->others + study->other_count; other++)
         sweep_read(&other->sweep, &other->columns, other->store, &other->range);
     /* A fault that costs no leader shows only in the clients' wait. */
@@ -190,18 +191,10 @@ bool study_ranks_by_wait(const struct study *study)
 
 static uint64_t worst_seed(const struct study *study, const char **name)
 {
-    const struct sweep *sweep = &study->sweep;
-    uint64_t seed;
-    const struct sweep_grounds grounds = sweep_grounds(sweep);
-    bool is_tie = grounds.objective && !objective_singles_out_run(grounds.objective);
-    if (!is_tie && sweep_deciding_seed(sweep, &seed)) {
-        *name = grounds.group && grounds.harm == HARM_COUNT ? "failed run" : "worst run";
-        return seed;
-    }
-    if (sweep->worst_count) {
-        *name = "longest outage";
-        return sweep->worst[0].seed;
-    }
+    const struct chosen_run run = worst_run_of(&study->sweep);
+    *name = run.name;
+    if (run.name)
+        return run.seed;
     if (study_ranks_by_wait(study)) {
         *name = "longest wait";
         return seed_of_highest(study, "run", RESULTS_WAIT);

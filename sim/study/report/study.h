@@ -9,6 +9,7 @@
 #include "sim/show/plot/request_columns.h"
 #include "sim/stored/results/plan.h"
 #include "sim/study/report/cache.h"
+#include "sim/study/site/site.h"
 #include "sim/study/sweep/page.h"
 
 /* A store with the plan of its runs. It must not be moved while it is open. */

@@ -190,14 +190,8 @@ void part_times(const struct report_page *report_page, struct doc *doc)
     DOC_SAY(doc, IF(has_phases, "The means of the phases add up to the total; their percentiles do "
                                 "not. Small figures are 95 %% confidence intervals."));
     doc_print(doc, "</div>\n<div class=\"beside\">\n");
-    add_figures(report_page, PLACE_TIMES, doc);
+    add_figures(report_page, PLACE_TIMES);
     doc_print(doc, "</div>\n</div>\n");
-}
-
-void part_download(const struct report_page *report_page, struct doc *doc)
-{
-    (void)report_page;
-    web_csv_link(doc, "the figures for all metrics");
 }
 
 /* ---- terms ---- */

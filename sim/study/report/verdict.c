@@ -1,5 +1,4 @@
-#include "sim/study/report/verdict.h"
-
+/* Summarises whether the runs of a report passed, and what failed. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -8,6 +7,7 @@
 #include "sim/show/objectives.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/report/parts.h"
+#include "sim/study/report/report.h"
 
 /* The store has only the harm's name; the run itself has its size. */
 static void add_harm(const struct report_page *report_page, enum harm_id id, struct run *run,
@@ -41,25 +41,21 @@ void part_harms(const struct report_page *report_page, struct doc *doc)
     run_free(run);
 }
 
-static void add_remarks(const struct study *study, struct doc *doc)
+void report_print(const void *of, struct doc *doc)
 {
-    const char *lost = sweep_describe_lost_records(&study->sweep);
-    DOC_SAY(doc, IF(*lost, "Lost: %s.", lost));
-    DOC_SAY(doc, sweep_describe_liveness_checks(&study->sweep));
-}
-
-void report_print_verdict(const struct study *study, struct doc *doc)
-{
+    const struct study *study = of;
+    const struct sweep *sweep = &study->sweep;
+    const char *lost = sweep_describe_lost_records(sweep);
     sweep_print_head(&study->report, doc);
-    add_remarks(study, doc);
-    notes_print(&study->own.scenario, NULL, doc);
+    DOC_SAY(doc, IF(*lost, "Lost: %s.", lost));
+    DOC_SAY(doc, sweep_describe_liveness_checks(sweep));
+    notes_print(sweep->scenario, NULL, doc);
     doc_print(doc, "\n");
-}
-
-void part_verdict(const struct report_page *report_page, struct doc *doc)
-{
-    sweep_print_head(&report_page->study->report, doc);
-    notes_print(&report_page->study->own.scenario, NULL, doc);
+    DOC_SAY(doc, settings_caveat(sweep->scenario));
+    print_results_briefly(sweep->results, sweep_harms(sweep), doc);
+    sweep_harm_commands(&study->report, doc);
+    sweep_expected(&study->report, doc);
+    DOC_SAY(doc, replays_describe_refusals(study->report.replays));
 }
 
 void part_remarks(const struct report_page *report_page, struct doc *doc)

@@ -51,7 +51,7 @@ static const char *old_figures_caveat(const struct sweep *sweep)
               "figures; repeat the sweep for today's");
 }
 
-void sweep_print_head(const struct sweep_report *report, struct doc *doc)
+struct head sweep_head(const struct sweep_report *report)
 {
     const struct sweep *sweep = report->sweep;
     const struct sweep_grounds grounds = sweep_grounds(sweep);
@@ -69,5 +69,11 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc)
     findings_add_caveat(&head.findings, old_figures_caveat(sweep));
     objective_rows_add(&head.objectives, &sweep->objectives, NULL);
     add_next_command(report, &grounds, &head);
+    return head;
+}
+
+void sweep_print_head(const struct sweep_report *report, struct doc *doc)
+{
+    const struct head head = sweep_head(report);
     head_print(&head, doc);
 }

@@ -6,7 +6,6 @@
 #include "sim/base/paths.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/default_limit.h"
-#include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
@@ -322,16 +321,22 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
 }
 
 /* The tables that -v adds to the text are left out: "metrics" has their numbers. */
-static void add_page_json(struct sweep_report report, cJSON *tree)
+cJSON *sweep_to_json(const void *of)
 {
+    struct sweep_report report = *(const struct sweep_report *)of;
+    cJSON *tree = sweep_tree(&report);
+    if (!report.verbose)
+        return tree;
     struct doc doc = doc_json(tree);
     report.verbose = false;
     print_findings(&report, &doc);
     doc_close(&doc);
+    return tree;
 }
 
-static void print_page(const struct sweep_report *report, struct doc *doc)
+void sweep_print_text(const void *of, struct doc *doc)
 {
+    const struct sweep_report *report = of;
     print_findings(report, doc);
     print_worst(report, doc);
     DOC_SAY(doc, replays_describe_refusals(report->replays));
@@ -343,35 +348,14 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
 
 /* Rows cannot say that some are missing or reused, or why the exit status is not 0, so stderr does.
  */
-static void print_csv(const struct sweep_report *report)
+void sweep_print_csv(const void *of, FILE *out)
 {
+    const struct sweep_report *report = of;
     struct doc doc = doc_terminal();
     if (sweep_status(report->sweep) != verdict_status(VERDICT_PASS) || report->reused ||
         report->sweep->objectives.count || report->sweep->runs < range_count(&report->sweep->range))
         sweep_print_head(report, &doc);
     notes_print(report->sweep->scenario, NULL, &doc);
     doc_write(&doc, stderr);
-    sweep_write_csv(report->columns, report->store, &report->sweep->range, report->out);
-}
-
-int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format)
-{
-    report.sweep = sweep;
-    if (format == SWEEP_CSV) {
-        print_csv(&report);
-    } else if (format == SWEEP_JSON) {
-        cJSON *tree = sweep_tree(&report);
-        if (report.verbose)
-            add_page_json(report, tree);
-        tree_write(tree, report.out);
-    } else {
-        struct doc doc = {.columns = report.out == stdout ? terminal_columns() : COLUMNS_USUAL,
-                          .colour = report.colour};
-        print_page(&report, &doc);
-        doc_write(&doc, report.out);
-    }
-    if (sweep->lacking_starts && format != SWEEP_CSV)
-        fprintf(stderr, "note: partition[start] is left out: a report stored %s without it\n",
-                str_counted(sweep->lacking_starts, "run"));
-    return sweep_status(sweep);
+    sweep_write_csv(report->columns, report->store, &report->sweep->range, out);
 }

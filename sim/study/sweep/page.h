@@ -20,8 +20,7 @@ struct sweep_report {
     uint64_t reused;   /* runs from a --store file that were not run again */
     const char *ended; /* why some runs were not made: "interrupted"; or NULL */
     int signal_status; /* the exit status if a signal ended the sweep, or 0 */
-    bool verbose, colour;
-    FILE *out; /* of sweep_print */
+    bool verbose;
     /* Only for CSV: where the runs are. */
     const struct columns *columns;
     struct store *store;
@@ -37,6 +36,8 @@ const char *sweep_command(const struct sweep_report *report, const char *command
 const char *sweep_seed_command(const struct sweep_report *report, const char *command,
                                uint64_t seed);
 
+/* May run a seed again for an example. */
+struct head sweep_head(const struct sweep_report *report);
 void sweep_print_head(const struct sweep_report *report, struct doc *doc);
 /* For each harm that is no mere consequence of another, the command that replays a run with it. */
 void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
@@ -55,8 +56,10 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc);
 const char *sweep_unplanned(const struct sweep *sweep);
 
 enum sweep_format { SWEEP_TEXT, SWEEP_JSON, SWEEP_CSV };
-/* Prints the sweep, and returns the exit status. Fills in the sweep of the report. */
-int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format);
+/* For these three, `report` points to a struct sweep_report. With -v, the JSON has the text too. */
+void sweep_print_text(const void *report, struct doc *doc);
+cJSON *sweep_to_json(const void *report);
+void sweep_print_csv(const void *report, FILE *out);
 /* A row for each stored run of the range. If the store fails, store_close says so. */
 void sweep_write_csv(const struct columns *columns, struct store *store,
                      const struct seed_range *range, FILE *out);

@@ -52,17 +52,6 @@ static struct grid quantiles_grid(const char *first)
     return grid;
 }
 
-/* A page leaves out the column of p99.9 if no row has enough samples for it. */
-static void hide_empty_tail(struct grid *grid, bool has_tail, const struct doc *doc)
-{
-    grid->columns[1 + QUANTILES].hidden = doc->format == DOC_HTML && !has_tail;
-}
-
-static bool has_last_quantile(const struct summary *summary)
-{
-    return sweep_quantile(summary, QUANTILES - 1).at.known;
-}
-
 /* Intervals cost a line, so in text and on a page only a total has them. */
 static void add_quantiles(struct grid *grid, const struct summary *summary, bool total,
                           const struct doc *doc)
@@ -210,12 +199,12 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
         GRID_ROW(&grid, rows[i].title)->paint = summary == total ? PAINT_TITLE : PAINT_NONE;
         grid_add_cell(&grid, sweep_grid_cell(first, doc));
         add_quantiles(&grid, summary, summary == total && !brief, doc);
-        has_tail |= has_last_quantile(summary);
+        has_tail |= sweep_quantile(summary, QUANTILES - 1).at.known;
         if (summary == total && doc->format == DOC_HTML)
             break;
     }
-    hide_empty_tail(&grid, has_tail, doc);
-    /* With fewer samples, p99 repeats the maximum. */
+    /* A page leaves out the quantiles that need more samples. */
+    grid.columns[1 + QUANTILES].hidden = doc->format == DOC_HTML && !has_tail;
     grid.columns[QUANTILES].hidden =
         doc->format == DOC_HTML && total->count + total->unended < RESULT_P99_SAMPLES;
     doc_grid(doc, &grid);
@@ -247,7 +236,6 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
     return true;
 }
 
-/* In text the wider titles take the place of the first column. */
 /* What operators of partitions watch, one value a run, unless it was 0 in all runs. */
 static void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
 {
@@ -261,23 +249,20 @@ static void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
         {"ISR shrinks", "partition.isr_shrinks"},
         {"ISR expands", "partition.isr_expands"},
     };
-    bool means = doc->format != DOC_TEXT;
-    bool cut_short = false, has_tail = false;
-    struct grid grid = quantiles_grid(means ? "mean" : "");
+    bool cut_short = false;
+    struct grid grid = quantiles_grid("");
     for (size_t i = 0; i < countof(rows); i++) {
         const struct summary *summary = sweep_find(sweep, rows[i].metric);
         if (!summary || !summary->max.known || summary->max.number <= 0)
             continue;
         if (!grid.caption)
             grid.caption = str("partition health per run, n = %s", str_count(summary->count));
-        GRID_ROW(&grid, rows[i].title, IF(means, "%s", sweep_number(summary->mean.number)));
+        GRID_ROW(&grid, rows[i].title, "");
         add_quantiles(&grid, summary, false, doc);
         cut_short |= summary->max_at_least || summary->quantiles[QUANTILES - 1].at_least;
-        has_tail |= has_last_quantile(summary);
     }
-    hide_empty_tail(&grid, has_tail, doc);
     doc_grid(doc, &grid);
-    if (cut_short && doc->format == DOC_TEXT)
+    if (cut_short)
         DOC_SAY(doc, "Values marked >= are lower bounds, because the run ended first.",
                 .indent = 2);
 }

@@ -141,6 +141,7 @@ void table_write_summary(const struct study_table *table, const char *details, s
     head_print(&table->head, doc);
     doc_grid(doc, &rows);
     DOC_SAY(doc, IF(hidden, "The details have %s.", str_counted(hidden, "more row")));
+    doc_print(doc, "%s", first_given(table->remarks, ""));
     while (size > DETAILS_SIZE_MAX || (details[size] && size && details[size - 1] != '\n'))
         size--;
     pr_comment_begin_collapsed(doc, "Details");

@@ -54,7 +54,8 @@ struct study_table {
     const struct settings *changes; /* by flags such as --set; may be NULL */
     /* A few figures that changed. The summary shows them instead of its list of cells. */
     struct grid figures;
-    struct junit junit; /* may hold further properties, and output instead of the terminal's */
+    const char *remarks; /* Markdown that the summary must not fold; may be NULL */
+    struct junit junit;  /* may hold further properties, and output instead of the terminal's */
     struct cell *cells;
     size_t count;
 };

@@ -34,7 +34,7 @@ static void write_candidate(const struct tune *tune, const struct candidate *one
 
 void tune_write_csv(const void *of, FILE *out)
 {
-    const struct tune *tune = of;
+    const struct tune *tune = ((const struct tune_report *)of)->tune;
     const char *tail = has_p99(tune) ? "failover_ms.p99" : "failover_ms.max";
     const char *const titles[] = {"timeout_ms",
                                   "timeout_max_ms",

@@ -159,3 +159,33 @@ struct judgement tune_judgement(const struct tune *tune)
                      "The preset does not model a paused leader, so pauses were not checked."),
                   untuned_timeout(tune), tune_disk_warning(tune)));
 }
+
+/* Only the chosen setting decides. Another one with a flaw is skipped, with that as the reason. */
+struct study_table table_of_tune(const struct tune_report *report)
+{
+    const struct tune *tune = report->tune;
+    struct doc remarks = {.format = DOC_MARKDOWN};
+    notes_print(tune->scenario, NULL, &remarks);
+    DOC_SAY(&remarks, tune_placeholders(tune));
+    struct study_table table = {
+        tune->scenario->name,
+        {.judgement = tune_judgement(tune), .ran = "", .setup_of = tune->scenario},
+        "tune",
+        report->file,
+        report->settings,
+        .remarks = str_take(doc_text(&remarks))};
+    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count;
+         one++) {
+        const char *name = str("timeout %s, heartbeat %s", timeout_words(&one->timers),
+                               heartbeat_words(&one->timers));
+        const char *flaw = tune->broken ? "runs of the scenario failed" : tune_flaw(tune, one);
+        if (one == chosen_of(tune))
+            TABLE_CELL(&table, name, tune->lost ? GRADE_CRASHED : grade_of(tune_verdict(tune)),
+                       table.head.judgement);
+        else
+            TABLE_CELL(&table, name,
+                       tune->broken || one->flaw != FLAW_NONE ? GRADE_SKIPPED : GRADE_PASSED,
+                       judgement_of(JUDGED_PASS, flaw));
+    }
+    return table;
+}

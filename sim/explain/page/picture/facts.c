@@ -214,6 +214,23 @@ static cJSON *failover_phases_json(const struct episode *outage)
     return phases;
 }
 
+/* Names the other voters that faults kept down when the outage began. */
+static const char *describe_others_down(const struct explain *explain, const struct episode *outage)
+{
+    const struct cluster_state *cluster = explain->cluster;
+    struct raft_set down = {0};
+    for (size_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *fault = &cluster->deeds[i];
+        bool lasts = fault->began_ns <= outage->begin_ns &&
+                     (fault->running || fault->ended_ns > outage->begin_ns);
+        for (uint32_t id = 0; lasts && (id = raft_set_next(&fault->hit, id));)
+            if (action_does(fault->action, EFFECT(KEEPS_DOWN)) && id != outage->lost &&
+                id != outage->by && members_vote(&cluster->scenario->members, id))
+                raft_set_add(&down, id);
+    }
+    return IF(raft_set_count(&down), ", with %s down too", names_text(explain, &down));
+}
+
 /* Returns a clause such as "n1 crashed", or "" for the startup election. */
 static const char *describe_episode_cause(const struct explain *explain, uint32_t outage_index)
 {
@@ -224,7 +241,9 @@ static const char *describe_episode_cause(const struct explain *explain, uint32_
         first_campaign_of_term(explain, former->rival ? former->rival_term : former->term);
     bool was_deposed =
         explain->page.episodes[outage_index].cause == CAUSE_UNPLANNED && !former->leads && first;
-    return JOIN(": ", cause_text(explain, outage_index),
+    return JOIN(": ",
+                str("%s%s", cause_text(explain, outage_index),
+                    describe_others_down(explain, &explain->page.episodes[outage_index])),
                 was_deposed ? translated(explain, "%s campaigned in term %" PRIu64,
                                          name_of(explain, first->node), first->term)
                             : "");

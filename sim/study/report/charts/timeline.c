@@ -3,25 +3,23 @@
 #include "sim/show/plot/plot.h"
 #include "sim/study/report/chart.h"
 
-static enum drawn draw_worst(const struct study *study, const char *folder, struct text *words,
-                             struct error *error)
+static const char *draw_worst(const struct study *study, struct site *site)
 {
-    static const struct settings none = {0, NULL};
-    const struct sweep_report *about = &study->report;
-    if (!study->worst)
-        return DRAWN;
-    struct report report = {.run = study->worst,
-                            .strip = study->strip,
-                            .program = about->program,
-                            .settings = about->settings ? about->settings : &none,
-                            .flags = "",
-                            .brief = true};
-    text_add(words, "The %s, seed %" PRIu64 ": %sthe roles of the nodes over time",
-             study->worst_name, study->worst->seed,
-             IF(study->requests.count, "what clients saw, and "));
-    if (!request_columns_write(&study->requests, folder, chart_timeline.name, error))
-        return DRAWN_FAILED;
-    return plot_draw(&report, &study->requests, folder, chart_timeline.name, error);
+    if (!study->worst || site->drawn == DRAWN_FAILED)
+        return "";
+    const struct report report = {.run = study->worst,
+                                  .strip = study->strip,
+                                  .program = study->report.program,
+                                  .settings = study->report.settings,
+                                  .flags = "",
+                                  .brief = true};
+    const char *name = chart_timeline.name;
+    site->drawn = request_columns_write(&study->requests, site->folder, name, &site->error)
+                      ? max_u64(site->drawn, plot_draw(&report, &study->requests, site->folder,
+                                                       name, &site->error))
+                      : DRAWN_FAILED;
+    return str("The %s, seed %" PRIu64 ": %sthe roles of the nodes over time", study->worst_name,
+               study->worst->seed, IF(study->requests.count, "what clients saw, and "));
 }
 
 const struct chart chart_timeline = {

@@ -1,0 +1,12 @@
+/* Delivers the result of `sweep`, `merge` or `report`, whose table has one cell. */
+#ifndef SIM_CLI_ONE_SWEEP_H
+#define SIM_CLI_ONE_SWEEP_H
+
+#include "sim/cli/delivery.h"
+
+struct study_table table_of_sweep(const struct sweep_report *report,
+                                  const struct output_flags *given);
+/* Returns the exit status, and closes the delivery. */
+int deliver_sweep(struct outputs *delivery, const struct sweep_report *report);
+
+#endif
