@@ -105,7 +105,7 @@ both=(compare --preset etcd --settings three.yaml --settings one.yaml)
 refused "a preset needs two files" "--settings OLD --settings NEW" compare --preset etcd --settings one.yaml
 refused "a preset excludes a scenario" "got both" "${both[@]}" mine.json
 refused "the cluster's flags need a preset" "--nodes needs --preset" compare mine.json --nodes 3
-for flag in --with=mine.json --matrix=seed=1,2 --format=csv --until-failover; do
+for flag in --with=mine.json --matrix=seed=1,2 --until-failover; do
     refused "a preset refuses $flag" "${flag%%=*}" "${both[@]}" "$flag"
 done
 echo 'colour: red' >other.yaml

@@ -277,7 +277,10 @@ static const char *junit_of(const struct standard *standard)
     char *text = NULL;
     size_t size = 0, kept = 0;
     FILE *out = open_memstream(&text, &size);
-    standard_faults_write_junit(standard, (struct junit_times){0}, out);
+    struct study_table table = standard_faults_table(standard);
+    struct doc screen = {.columns = COLUMNS_USUAL};
+    standard_faults_print(standard, &screen);
+    table_write_junit(&table, str_take(doc_text(&screen)), (struct junit_times){0}, out);
     fclose(out);
     for (size_t i = 0; i < size; i++)
         if (!strchr(" \n", text[i]))
@@ -335,9 +338,9 @@ static const struct {
      "failed under 2 of 13 faults. Leader pauses: <pause>", "message=\"FAIL"},
     {{FAILED("crash", .verdicts = HAD(NONDETERMINISTIC)),
      FAILED("pause", .verdicts = HAD(SAFETY))}, KNOWN, 5, JUDGED_FAIL,
-     "failed under 2 of 13 faults. Leader crashes: <crash>", COUNTS(2, 0, 1)},
+     "failed under 2 of 13 faults. Leader crashes: <crash>", COUNTS(1, 1, 1)},
     {{{"pause", STANDARD_UNDECIDED, .outcome.stopped = true}}, KNOWN, 6, JUDGED_UNDECIDED,
-     "is undecided under 1 of 13 faults. Leader pauses: <pause>", COUNTS(0, 0, 2)},
+     "is undecided under 1 of 13 faults. Leader pauses: <pause>", COUNTS(0, 1, 1)},
     /* Warnings without a harm. */
     {{{"pause", STANDARD_NOT_TESTED, .trait = SKIPPED}}, KNOWN, 0, JUDGED_PASS,
      "survived 12 faults; 1 more was not tested.", "Skipped pause: of a cause"},

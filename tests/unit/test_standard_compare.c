@@ -117,7 +117,8 @@ static const char *junit_head_of(const struct fault_comparison *all)
     char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
-    fault_comparison_write_junit(all, (struct junit_times){0}, out);
+    struct study_table table = fault_comparison_table(all);
+    table_write_junit(&table, "", (struct junit_times){0}, out);
     fclose(out);
     const char *head = str("%.300s", text);
     free(text);

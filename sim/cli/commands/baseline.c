@@ -11,7 +11,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/object.h"
 #include "sim/cli/command.h"
-#include "sim/cli/shared_flags.h"
+#include "sim/cli/delivery.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/folder.h"
@@ -21,10 +21,10 @@
 #include "sim/show/objectives.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/baseline/baseline.h"
-#include "sim/study/suite/cases.h"
 #include "sim/study/suite/files.h"
 
 enum { FILES_MAX = 10000 };
+#define INTERRUPTED "raftsim was interrupted before it finished all scenarios"
 
 struct baseline_flags {
     struct seeds_flag seeds;
@@ -32,7 +32,7 @@ struct baseline_flags {
     const char *metric;
     double tolerance;
     uint64_t jobs;
-    bool json;
+    struct output_flags output;
 };
 
 #define AT(member) offsetof(struct baseline_flags, member)
@@ -49,7 +49,9 @@ static const struct flag flags[] = {
      .offset = AT(metric)},
     FLAGS_SCENARIO(AT(settings)),
     FLAG_JOBS(AT(jobs)),
-    FLAG_JSON(AT(json)),
+    {"format", "NAME", "text (the default), json, or csv with one row per scenario",
+     take_sweep_format, .offset = AT(output.format)},
+    FLAGS_OUTPUT(AT(output)),
     {0},
 };
 
@@ -78,45 +80,28 @@ struct job {
 };
 
 /* The results of all files. They are printed last, because the most serious one decides the first
- * line. */
+ * line. A cell's `detail` has the lines below its verdict, and is NULL if its file was not used. */
 struct baseline_output {
+    const struct baseline_flags *given;
+    bool saves;
+    struct study_table table;
     cJSON *json;
-    struct doc doc;
-    /* The most serious judgement. Its reason outlives the string scope of its file. */
-    enum judgement_word word;
-    struct text reason;
-    int status;
-    uint32_t judged;
-    bool has_outdated; /* some baseline must be saved again; any failure is more serious */
+    uint32_t judged; /* saving has a verdict only if an objective is not met */
+    bool unwritten;  /* a baseline could not be written */
 };
 
-/* The order of `raftsim test`; and a signal ends all. */
-static int more_serious(int one, int other)
+static void add_cell(struct baseline_output *output, const struct job *job, struct cell cell)
 {
-    if (one >= STATUS_SIGNAL || other >= STATUS_SIGNAL)
-        return one > other ? one : other;
-    for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)
-        if (one == suite_kind_status(kind) || other == suite_kind_status(kind))
-            return suite_kind_status(kind);
-    return one != STATUS_HELD ? one : other;
+    cell.name = cell.file = job->file;
+    cell.judgement = judgement_of(cell.judgement.word, cell.judgement.reason);
+    table_add_cell(&output->table, cell);
 }
 
-static void keep_if_most_serious(struct baseline_output *output, struct judgement judgement,
-                                 int status)
+static void add_unused(struct baseline_output *output, const char *file, enum grade grade,
+                       const char *why)
 {
-    if (output->judged++ == 0 || more_serious(output->status, status) != output->status ||
-        (output->word == JUDGED_PASS && judgement.word == JUDGED_WARN)) {
-        output->word = judgement.word;
-        output->status = status;
-        text_clear(&output->reason);
-        text_add(&output->reason, "%s", judgement.reason);
-    }
-}
-
-/* The exit status of runs that were not completed, or HELD. */
-static int status_of(const struct runs *runs)
-{
-    return status_unless_interrupted(runs->lost ? STATUS_OWN_FAULT : STATUS_HELD);
+    enum judgement_word word = judgement_word_for(grade_status(grade), LIGHT_RED);
+    TABLE_CELL(&output->table, str("%s", file), grade, judgement_of(word, why));
 }
 
 /* Runs that fail by themselves, whatever the baseline says. */
@@ -125,10 +110,10 @@ static bool is_broken(enum verdict verdict)
     return verdict <= VERDICT_LIVENESS;
 }
 
-static int refused(const struct job *job, int status)
+static void refuse_job(const struct job *job, enum grade grade, struct baseline_output *output)
 {
     print_errors(&job->scenario, &job->error);
-    return status;
+    add_unused(output, job->file, grade, job->error.text);
 }
 
 static void print_user_failures(const struct runs *runs)
@@ -150,34 +135,40 @@ static void print_remarks(const struct job *job, const struct objective_answers 
 
 /* ---- save ---- */
 
-static void print_saved(const struct job *job, const struct runs *runs, const char *path,
-                        const char *metric, struct baseline_output *output)
+static void report_saved(const struct job *job, const struct runs *runs, const char *path,
+                         const char *metric, struct baseline_output *output)
 {
+    enum verdict verdict = objectives_verdict(&job->objectives, VERDICT_PASS);
+    struct doc lines = doc_terminal(), *doc = &lines;
     const struct harm_comparison harms = harms_compare(runs, 0, 0, 0);
     const char *seeds = str("%" PRIu64 "..%" PRIu64, runs->first, runs->last);
-    if (job->given->json) {
-        cJSON *object = OBJECT(KEY("scenario", job->scenario.given_name), KEY("baseline", path),
-                               KEY("seeds", seeds), KEY_IF(metric, "metric", metric));
-        objectives_add_json(object, &job->objectives);
-        baseline_add_harms(object, &harms,
-                           objectives_verdict(&job->objectives, VERDICT_PASS) == VERDICT_PASS);
-        notes_add_json(object, &job->scenario);
-        ADD_KEYS(object, KEY("replaced", baseline_replacement_to_json(&job->replacement)));
-        cJSON_AddItemToArray(output->json, object);
-    } else {
-        struct doc *doc = &output->doc;
-        doc_print(doc, "saved %s: seeds %s\n", str_escaped(path), seeds);
-        print_remarks(job, &job->objectives, doc);
-        for (uint32_t place = 0; place < HARM_ROWS; place++) {
-            uint32_t row = harms_row_by_seriousness(&harms, place);
-            if (harms.rows[row].runs[1])
-                doc_print(doc, "    harm    %s in %s of %s\n",
-                          row == ROW_MISSED ? harm_row_title(row)
-                                            : harm_title_with_split(row, harms.lost[1]),
-                          str_count(harms.rows[row].runs[1]), str_counted(harms.seeds, "run"));
-        }
-        baseline_write_replacement(&job->replacement, doc);
+    cJSON *object = OBJECT(KEY("scenario", job->scenario.given_name), KEY("baseline", path),
+                           KEY("seeds", seeds), KEY_IF(metric, "metric", metric));
+    objectives_add_json(object, &job->objectives);
+    baseline_add_harms(object, &harms, verdict == VERDICT_PASS);
+    notes_add_json(object, &job->scenario);
+    ADD_ITEM(output->json,
+             ADD_KEYS(object, KEY("replaced", baseline_replacement_to_json(&job->replacement))));
+    doc_print(doc, "saved %s: seeds %s\n", str_escaped(path), seeds);
+    print_remarks(job, &job->objectives, doc);
+    for (uint32_t place = 0; place < HARM_ROWS; place++) {
+        uint32_t row = harms_row_by_seriousness(&harms, place);
+        if (harms.rows[row].runs[1])
+            doc_print(doc, "    harm    %s in %s of %s\n",
+                      row == ROW_MISSED ? harm_row_title(row)
+                                        : harm_title_with_split(row, harms.lost[1]),
+                      str_count(harms.rows[row].runs[1]), str_counted(harms.seeds, "run"));
     }
+    baseline_write_replacement(&job->replacement, doc);
+    const char *reason = verdict == VERDICT_PASS
+                             ? "the baseline was saved"
+                             : objective_reason_text(deciding_objective(&job->objectives));
+    output->judged += verdict != VERDICT_PASS;
+    add_cell(output, job,
+             (struct cell){.grade = grade_of(verdict),
+                           .judgement = {judgement_word_for(verdict_status(verdict), LIGHT_GREEN),
+                                         .reason = str("%s: %s", job->scenario.name, reason)},
+                           .detail = str_take(doc_text(doc))});
 }
 
 /* A new baseline that checks less than the one it replaces makes the gate weaker. */
@@ -200,34 +191,24 @@ static void warn_if_weaker(const struct job *job, const struct baseline *old, ui
     doc_write(&doc, stderr);
 }
 
-static void print_not_saved(struct job *job, const struct runs *runs, const char *path)
+static void report_not_saved(struct job *job, const struct runs *runs, const char *path,
+                             struct baseline_output *output)
 {
-    const char *why = status_of(runs) == STATUS_HELD ? baseline_failed_runs_text(runs, 0)
-                      : runs->lost                   ? "raftsim crashed on a seed"
-                                                     : "interrupted";
+    const char *why = runs->lost           ? "raftsim crashed on a seed"
+                      : interrupt_signal() ? "interrupted"
+                                           : baseline_failed_runs_text(runs, 0);
     refuse(&job->error, "%s: not saved: %s", path, why);
-    print_errors(&job->scenario, &job->error);
+    refuse_job(job, runs->lost ? GRADE_CRASHED : grade_of(runs_verdict(runs, 0)), output);
     print_user_failures(runs);
 }
 
-/* Saving has a verdict only if an objective is not met. Returns the exit status. */
-static int judge_saved(const struct job *job, struct baseline_output *output)
-{
-    int status = verdict_status(objectives_verdict(&job->objectives, VERDICT_PASS));
-    if (status != STATUS_HELD) {
-        const char *reason = str("%s: %s", job->scenario.name,
-                                 objective_reason_text(deciding_objective(&job->objectives)));
-        keep_if_most_serious(output, judgement_of(judgement_word_for(status, LIGHT_RED), reason),
-                             status);
-    }
-    return status;
-}
-
-static int save(struct job *job, struct baseline_output *output)
+static void save(struct job *job, struct baseline_output *output)
 {
     struct seeds_flag seeds = seed_range_of(&job->given->seeds, &job->scenario);
-    if (!runs_can_hold(seeds.first, seeds.last, &job->error))
-        return refused(job, STATUS_USAGE);
+    if (!runs_can_hold(seeds.first, seeds.last, &job->error)) {
+        refuse_job(job, GRADE_REFUSED, output);
+        return;
+    }
     struct baseline baseline = {.plan = job->scenario.digest};
     const char *path = baseline_path(job->file);
     struct baseline old;
@@ -255,17 +236,14 @@ static int save(struct job *job, struct baseline_output *output)
         runs_decide_objectives(more, runs->jobs);
     }
     job->objectives = runs_objectives(judged, 0);
-    int status = status_of(judged);
-    if (status == STATUS_HELD)
-        status = verdict_status(runs_verdict(judged, 0));
-    if (status != STATUS_HELD) {
-        print_not_saved(job, judged, path);
+    if (judged->lost || interrupt_signal() || runs_verdict(judged, 0) != VERDICT_PASS) {
+        report_not_saved(job, judged, path, output);
     } else if (!baseline_write(&baseline, path, runs, &job->error)) {
-        status = refused(job, STATUS_OUTPUT);
+        refuse_job(job, GRADE_SKIPPED, output);
+        output->unwritten = true;
     } else {
         job->replacement.now = baseline_summarise(path);
-        print_saved(job, runs, path, baseline.gated[0], output);
-        status = judge_saved(job, output);
+        report_saved(job, runs, path, baseline.gated[0], output);
         if (replaces)
             warn_if_weaker(job, &old, runs->done);
     }
@@ -273,20 +251,20 @@ static int save(struct job *job, struct baseline_output *output)
     runs_free(runs);
     baseline_close(&old);
     baseline_close(&baseline);
-    return status;
 }
 
 /* ---- check ---- */
 
-static void print_check(const struct job *job, const struct baseline_check *check, struct doc *doc)
+static void print_check(const struct job *job, struct strs edits, struct doc *doc)
 {
+    const struct baseline_check *check = &job->check;
     struct head head = {.judgement = baseline_judgement(check),
                         .ran = scenario_title(&job->scenario),
                         .faults_of = &job->scenario,
-                        .changes = baseline_edits(&job->scenario, check->settings),
+                        .changes = edits,
                         .indented = true};
     objective_rows_add(&head.objectives, &check->objectives, NULL);
-    head_print(&head, doc);
+    head_print_rows(&head, doc);
     if (check->runs->added)
         doc_print(doc, "    Added %s, as the baseline has too few to judge this change.\n",
                   str_counted(check->runs->added, "seed"));
@@ -308,30 +286,36 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                   baseline_save_flags(check));
 }
 
-static int report_check(struct job *job, struct baseline_output *output)
+static void report_check(struct job *job, struct baseline_output *output)
 {
     struct baseline_check *check = &job->check;
     baseline_check_retry_undecided(check);
     if (baseline_is_outdated(check) && !objectives_find(&check->objectives, OBJECTIVE_MISSED)) {
         fprintf(stderr, "%s\n", baseline_outdated_text(check));
-        output->has_outdated = true;
-        return STATUS_HELD;
+        add_unused(output, job->file, GRADE_OUTDATED, baseline_outdated_text(check));
+        return;
     }
-    struct judgement judgement = baseline_judgement(check);
-    if (job->given->json) {
+    const struct judgement judgement = baseline_judgement(check);
+    const struct strs edits = baseline_edits(&job->scenario, check->settings);
+    struct doc lines = doc_terminal();
+    if (job->given->output.format == SWEEP_JSON)
         ADD_ITEM(output->json, ADD_KEYS(baseline_check_to_json(check),
                                         KEY("judgement", tree_of_judgement(judgement))));
-    } else {
-        print_check(job, check, &output->doc);
-    }
-    int status = verdict_status(objectives_verdict(&check->objectives, check->verdict));
-    keep_if_most_serious(output, judgement, status);
+    print_check(job, edits, &lines);
+    for (size_t i = 0; i < edits.count; i++)
+        strs_add_once(&output->table.head.changes, edits.items[i]);
+    output->judged++;
+    add_cell(
+        output, job,
+        (struct cell){.grade = grade_of(objectives_verdict(&check->objectives, check->verdict)),
+                      .judgement = judgement,
+                      .changed = check->change.rating != RATING_SAME,
+                      .detail = str_take(doc_text(&lines))});
     if (is_broken(check->verdict))
         print_user_failures(check->runs);
-    return status;
 }
 
-static int run_check(struct job *job, struct paths *exercised)
+static void run_check(struct job *job, struct paths *exercised, struct baseline_output *output)
 {
     const struct seeds_flag *fresh = &job->given->seeds;
     struct baseline_check *check = &job->check;
@@ -343,105 +327,105 @@ static int run_check(struct job *job, struct paths *exercised)
                                      .may_add_seeds = !fresh->given,
                                      .jobs = (uint32_t)job->given->jobs,
                                      .exercised = exercised};
-    if (!baseline_check_open(check, &job->error))
-        return refused(job, STATUS_USAGE);
+    if (!baseline_check_open(check, &job->error)) {
+        refuse_job(job, GRADE_REFUSED, output);
+        return;
+    }
     runs_execute(check->runs, (uint32_t)job->given->jobs, "seeds");
-    if (status_of(check->runs) == STATUS_HELD) {
+    if (!check->runs->lost && !interrupt_signal()) {
         baseline_check_judge(check, job->given->tolerance);
         baseline_check_objectives(check);
     }
-    int status = status_of(check->runs);
-    if (check->runs->lost)
+    job->is_judged = !check->runs->lost && !interrupt_signal();
+    if (check->runs->lost) {
         refuse(&job->error, "%s: not checked: raftsim crashed on a seed", job->file);
-    if (status != STATUS_HELD)
-        return check->runs->lost ? refused(job, status) : status;
-    job->is_judged = true;
-    return status;
+        refuse_job(job, GRADE_CRASHED, output);
+    }
 }
 
 /* ---- all files ---- */
 
-static int begin_job(struct job *job, bool saves, struct paths *exercised,
-                     struct baseline_output *output)
+static void begin_job(struct job *job, struct paths *exercised, struct baseline_output *output)
 {
     if (!variant_read(&job->scenario, job->file, NULL, &job->given->settings.settings,
                       &job->error) ||
         !check_settings_file_not_empty(&job->scenario, &job->error))
-        return refused(job, STATUS_USAGE);
-    return saves ? save(job, output) : run_check(job, exercised);
+        refuse_job(job, GRADE_REFUSED, output);
+    else if (output->saves)
+        save(job, output);
+    else
+        run_check(job, exercised, output);
 }
 
-static int end_job(struct job *job, struct baseline_output *output)
+static void end_job(struct job *job, struct baseline_output *output)
 {
-    int status = job->is_judged ? report_check(job, output) : STATUS_HELD;
+    if (job->is_judged)
+        report_check(job, output);
     baseline_check_close(&job->check);
     scenario_close(&job->scenario);
-    return status;
 }
 
 /* A check with an unexercised setting is reported only after all others, which may exercise it. */
-static int run_jobs(const char *program, const struct paths *files,
-                    const struct baseline_flags *given, bool saves, struct baseline_output *output)
+static void run_jobs(const char *program, const struct paths *files, struct baseline_output *output)
 {
     struct job *jobs = allocate(files->count + 1, sizeof *jobs);
     struct paths exercised = {0};
     size_t begun = 0, ended = 0;
-    int status = STATUS_HELD;
-    struct str_scope scope = str_scope_begin();
-    while (begun < files->count && status < STATUS_SIGNAL) {
-        jobs[begun] = (struct job){.program = program, .file = files->items[begun], .given = given};
-        status = more_serious(status, begin_job(&jobs[begun++], saves, &exercised, output));
+    while (begun < files->count && !interrupt_signal()) {
+        jobs[begun] = (struct job){program, str("%s", files->items[begun]), .given = output->given};
+        begin_job(&jobs[begun++], &exercised, output);
         if (!jobs[ended].check.change.unexercised.count)
-            status = more_serious(status, end_job(&jobs[ended++], output));
-        if (ended == begun) { /* a job that waits still needs its strings */
-            str_scope_end(scope);
-            scope = str_scope_begin();
-        }
+            end_job(&jobs[ended++], output);
     }
     while (ended < begun)
-        status = more_serious(status, end_job(&jobs[ended++], output));
-    str_scope_end(scope);
+        end_job(&jobs[ended++], output);
+    table_add_doubt(&output->table, "interrupted", IF(interrupt_signal(), INTERRUPTED));
     paths_close(&exercised);
     free(jobs);
-    return status;
 }
 
-static struct judgement judge_all(const struct baseline_output *output, int status)
+static struct judgement judge_all(const struct baseline_output *output)
 {
-    enum judgement_word word = judgement_word_for(status, judgement_word_light(output->word));
-    if (status >= STATUS_SIGNAL)
-        return judgement_of(word, "raftsim was interrupted before it finished all scenarios");
-    if (status != output->status)
-        return judgement_of(word,
+    const struct cell *cell = table_deciding_cell(&output->table);
+    if (interrupt_signal())
+        return judgement_of(JUDGED_UNDECIDED, INTERRUPTED);
+    if (!cell || !cell->detail || (output->unwritten && cell->grade == GRADE_PASSED))
+        return judgement_of(JUDGED_FAIL,
                             "a scenario or baseline could not be used; see the error message");
-    if (word == JUDGED_PASS && output->judged > 1)
-        return judgement_of(word,
+    if (cell->judgement.word == JUDGED_PASS && output->judged > 1)
+        return judgement_of(JUDGED_PASS,
                             str("none of %u scenarios is worse than its baseline", output->judged));
-    return judgement_of(word, text_of(&output->reason));
+    return cell->judgement;
 }
 
-/* Prints and frees the results. `status` is the command's exit status. */
-static void print_results(struct baseline_output *output, int status, bool saves,
-                          const struct baseline_flags *given)
+static void print_text(const void *of, struct doc *doc)
 {
-    struct judgement all = judge_all(output, status);
-    cJSON *object = OBJECT(KEY("schema", "raftsim-baseline/1"),
-                           KEY_IF(output->judged, "judgement", tree_of_judgement(all)),
-                           KEY_IF(!saves, "tolerance", given->tolerance),
-                           KEY(saves ? "saved" : "checks", output->json));
-    bool begins_with_verdict = !saves && output->judged == 1 && status == output->status;
-    if (given->json)
-        tree_write(object, stdout);
-    else
-        cJSON_Delete(object);
-    if (!given->json && output->judged && !begins_with_verdict) {
-        struct doc head = doc_terminal();
-        head_print(&(struct head){.judgement = all}, &head);
-        doc_print(&head, "\n");
-        doc_write(&head, stdout);
+    const struct baseline_output *output = of;
+    if (output->judged && (output->saves || output->table.count > 1)) {
+        head_print(&(struct head){.judgement = output->table.head.judgement}, doc);
+        doc_print(doc, "\n");
     }
-    doc_write(&output->doc, stdout);
-    text_close(&output->reason);
+    for (size_t i = 0; i < output->table.count; i++) {
+        const struct cell *cell = &output->table.cells[i];
+        if (cell->detail && !output->saves)
+            head_print(&(struct head){cell->judgement, .indented = true}, doc);
+        doc_print(doc, "%s", cell->detail ? cell->detail : "");
+    }
+}
+
+static cJSON *results_to_json(const void *of)
+{
+    const struct baseline_output *output = of;
+    return OBJECT(
+        KEY("schema", "raftsim-baseline/1"),
+        KEY_IF(output->judged, "judgement", tree_of_judgement(output->table.head.judgement)),
+        KEY_IF(!output->saves, "tolerance", output->given->tolerance),
+        KEY(output->saves ? "saved" : "checks", cJSON_Duplicate(output->json, true)));
+}
+
+static void print_csv(const void *output, FILE *out)
+{
+    table_write_cells_csv(&((const struct baseline_output *)output)->table, out);
 }
 
 static bool can_have_baseline(const struct suite_files *found, bool saves, struct error *error)
@@ -487,9 +471,10 @@ static bool add_scenarios(struct paths *files, const struct suite_files *found, 
 }
 
 /* A check of a folder must cover all its baselines. `warned` holds the orphans that were named. */
-static bool add_files(struct paths *files, struct suite_files found, bool saves,
-                      struct paths *warned)
+static void add_files(struct paths *files, struct suite_files found, struct paths *warned,
+                      struct baseline_output *output)
 {
+    bool saves = output->saves;
     struct error error;
     bool ok = suite_files_open(&found, &error) && can_have_baseline(&found, saves, &error) &&
               add_scenarios(files, &found, saves, &error);
@@ -502,39 +487,38 @@ static bool add_files(struct paths *files, struct suite_files found, bool saves,
             paths_add(warned, found.orphans.items[i]);
             print_warning(suite_orphan_advice(found.orphans.items[i]));
         }
-    ok = ok && (saves || !found.is_folder || found.orphans.count == 0);
+    if (!ok || (!saves && found.is_folder && found.orphans.count))
+        add_unused(output, found.operand, GRADE_REFUSED,
+                   ok ? "a baseline in this folder has no scenario" : error.text);
     suite_files_close(&found);
-    return ok;
 }
 
-/* Returns the exit status that saving the scenario's baseline would end with, before any run. */
-static int check_destination(const char *scenario)
+/* Finds out before any run whether the scenario's baseline can be saved. */
+static void check_destination(const char *scenario, struct baseline_output *output)
 {
     const char *path = baseline_path(scenario);
     struct file_out probe = {0};
     struct error error;
     struct stat old;
-    int status = STATUS_HELD;
-    if (!baseline_check_not_pointer(path, &error)) {
-        status = STATUS_USAGE;
-    } else if (stat(path, &old) == 0 && !S_ISDIR(old.st_mode) &&
-               (!S_ISREG(old.st_mode) || (old.st_size > 0 && !baseline_file_exists(path)))) {
-        refuse(&error, "%.300s is not a baseline; move or delete it first", path);
-        status = STATUS_USAGE;
-    } else if (!file_out_open(&probe, path, &error)) {
-        status = STATUS_OUTPUT;
-    }
-    if (status != STATUS_HELD)
+    bool is_other = stat(path, &old) == 0 && !S_ISDIR(old.st_mode) &&
+                    (!S_ISREG(old.st_mode) || (old.st_size > 0 && !baseline_file_exists(path)));
+    bool may_replace =
+        baseline_check_not_pointer(path, &error) &&
+        (!is_other || refuse(&error, "%.300s is not a baseline; move or delete it first", path));
+    output->unwritten = may_replace && !file_out_open(&probe, path, &error);
+    if (!may_replace || output->unwritten) {
         fprintf(stderr, "%s\n", error.text);
+        add_unused(output, scenario, may_replace ? GRADE_SKIPPED : GRADE_REFUSED, error.text);
+    }
     file_out_drop(&probe);
-    return status;
 }
 
 static int command(int argc, char **argv)
 {
-    struct baseline_flags given = {.tolerance = BASELINE_TOLERANCE};
+    struct baseline_flags given = {.tolerance = BASELINE_TOLERANCE,
+                                   .output.folder.command = "baseline"};
     struct paths files = {0}, warned = {0};
-    int operands, status = STATUS_HELD;
+    int operands;
     enum flags_end end = flags_read(&command_baseline, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
@@ -543,25 +527,32 @@ static int command(int argc, char **argv)
         print_diagnostic("raftsim baseline: expected save or check, got '%.60s'", argv[operands]);
         return STATUS_USAGE;
     }
-    for (int i = operands + 1; i < argc; i++) {
-        struct suite_files wanted = {.operand = argv[i], .settings = &given.settings.settings};
-        if (!add_files(&files, wanted, saves, &warned))
-            status = STATUS_USAGE;
-    }
+    struct outputs delivery = {.given = &given.output};
+    int status = delivery_open(&delivery);
+    if (status != STATUS_HELD)
+        return status;
+    struct baseline_output output = {&given, saves,
+                                     .table = {str("baseline %s", argv[operands]),
+                                               .head.changes_title = "Changed since the baseline",
+                                               .class = "baseline",
+                                               .changes = &given.settings.settings},
+                                     cJSON_CreateArray()};
+    for (int i = operands + 1; i < argc; i++)
+        add_files(&files,
+                  (struct suite_files){.operand = argv[i], .settings = &given.settings.settings},
+                  &warned, &output);
+    for (size_t i = 0; saves && !output.table.count && i < files.count; i++)
+        check_destination(files.items[i], &output);
+    if (!saves || !output.table.count) /* otherwise, save nothing */
+        run_jobs(argv[0], &files, &output);
+    output.table.head.judgement = judge_all(&output);
+    const struct result_forms forms = {&output, .text = print_text, .json = results_to_json,
+                                       .csv = print_csv};
+    status = deliver_table(&delivery, &forms, output.table);
+    cJSON_Delete(output.json);
     paths_close(&warned);
-    for (size_t i = 0; saves && status == STATUS_HELD && i < files.count; i++)
-        status = check_destination(files.items[i]);
-    if (saves && status != STATUS_HELD)
-        paths_close(&files); /* save nothing */
-    interrupt_watch();
-    struct baseline_output output = {.json = cJSON_CreateArray(), .doc = doc_terminal()};
-    status = more_serious(status, run_jobs(argv[0], &files, &given, saves, &output));
-    if (output.has_outdated &&
-        (status == STATUS_HELD || status == verdict_status(VERDICT_UNDECIDED)))
-        status = STATUS_USAGE;
     paths_close(&files);
-    print_results(&output, status, saves, &given);
-    return status;
+    return status_with_files(status, !output.unwritten);
 }
 
 const struct command command_baseline = {

@@ -99,9 +99,12 @@ double compare_wait_for_quorum_ms(const struct comparison *c)
 
 /* Returns the value of which the tolerance is a share. It is the smaller one, so that A and B can
  * be swapped. The scenario decides how long a quorum is missing, and a share of that time would
- * hide a slower election. At least an election timeout remains, as in an ordinary failover. */
+ * hide a slower election. At least an election timeout remains, as in an ordinary failover. For
+ * availability, it is the unavailable share. */
 static double base_of_tolerance(const struct comparison *c, const struct change *change)
 {
+    if (c->worse == WORSE_LOWER && c->runs->metrics[c->metric].ref.metric->unit == UNIT_FRACTION)
+        return fmax(0, 1 - fmax(change->a.number, change->b.number));
     double smaller = fmin(fabs(change->a.number), fabs(change->b.number));
     return fmin(smaller,
                 fmax(smaller - compare_wait_for_quorum_ms(c), longer_timeout_ms(c, false)));
@@ -356,7 +359,8 @@ static double seeds_to_settle(const struct comparison *c, const struct change *c
                                                tail_at_look(TAIL_95, c->runs->look));
     /* With a tolerance, it is enough to rule out a loss. */
     bool may_fall = c->tolerance.share > 0 && c->worse == WORSE_HIGHER;
-    if (bounds.high <= margin && (may_fall || -bounds.low <= margin))
+    bool may_rise = c->tolerance.share > 0 && c->worse == WORSE_LOWER;
+    if ((may_rise || bounds.high <= margin) && (may_fall || -bounds.low <= margin))
         return 0;
     double gap = fabs(change->gap.number);
     double half = (change->paired.high - change->paired.low) / 2;

@@ -29,6 +29,8 @@ void mark_settings_tested(const struct runs *runs, uint32_t after,
                           const struct differences *tested);
 /* Returns sentences that name the untested settings and the fault needed to test each. */
 const char *describe_untested_settings(const struct differences *unexercised);
+/* Returns a sentence on those that raftsim does not simulate, or "". */
+const char *describe_unsimulated_changes(const struct differences *unexercised);
 /* Returns a sentence that names the settings that none of the standard faults tested. It suggests
  * no fault to add, because the user has no scenario file. */
 const char *describe_settings_no_fault_tests(const struct differences *unexercised);

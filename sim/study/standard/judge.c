@@ -203,7 +203,7 @@ static enum standard_verdict judge_harms(const struct standard *standard,
     bool never_fails_over =
         other.sweep.missed_failover ||
         (blocks && !row->fault.loses_quorum && lacked_partition_leader_until_repair(&other)) ||
-        (redundant.brokers && !elector_find(redundant.preset->elector)->proposes);
+        (redundant.brokers && !elector_find(elector_name_of(&redundant))->proposes);
     if (never_fails_over && lacked_partition_leader_until_repair(&row->outcome))
         return STANDARD_FAILED;
     /* The outages of a reference that never fails over would excuse any slow failover. */

@@ -30,18 +30,6 @@ static bool lasted_until_repair(const struct run *run, enum harm_id id)
     return false;
 }
 
-/* Returns a sentence if the first election was a long outage by itself. */
-static const char *describe_slow_start(const struct run *run)
-{
-    const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    struct outage first = {0};
-    bool is_slow = outage_next(run->measures, OUTAGES_OF(LEADER), &first) &&
-                   long_downtime_ns(&view, &first) && run->cluster->deed_count &&
-                   first.to_ns <= run->cluster->deeds[0].began_ns;
-    return IF(is_slow, "The first election alone took %s, before the fault.",
-              str_span(outage_length_ns(&first)));
-}
-
 /* Runs row->seed without the fault. If the cluster does not start then either, the row fails, and
  * that replaces its reason. */
 static void check_start_without_fault(struct standard_row *row)
@@ -110,8 +98,6 @@ static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
             str("no write could be committed for %s", str_span(run->account.signs[id].length_ns));
     if (*words)
         add_to_reason(row, str("On seed %" PRIu64 ", %s.", row->seed, words));
-    if (id == HARM_long_outage)
-        add_to_reason(row, describe_slow_start(run));
     if (lasted_until_repair(run, id) && !row->fault.exceeds_redundancy)
         add_to_reason(row, "It recovered only after the repair.");
     if (id < HARM_COUNT && run->partition_liveness.missed_failover)

@@ -269,21 +269,6 @@ static const char *expected_harms_flag(const struct cluster_spec *cluster,
     return wanted == listed ? "" : settings_flags(&(struct settings){1, &setting});
 }
 
-struct settings overrides_for_one_run(const struct standard *standard,
-                                      const struct standard_row *row)
-{
-    struct strs items = {0};
-    for (uint32_t i = 0; i < row->changes.count; i++)
-        strs_add(&items, row->changes.items[i]);
-    if (row->verdict == STANDARD_WEAKNESS) {
-        uint32_t listed =
-            harms_expected_in_scenario(standard->cluster, &row->fault, SCENARIO_TO_TEST);
-        strs_add(&items, str("expected_harms=%s",
-                             harms_as_json_list(listed | harms_of_cluster(&row->outcome))));
-    }
-    return (struct settings){(uint32_t)items.count, items.items};
-}
-
 const char *explain_pipeline(const struct standard *standard, const struct standard_row *row,
                              uint64_t seed)
 {

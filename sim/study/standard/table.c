@@ -54,15 +54,15 @@ struct row_figures figures_of_row(const struct standard *standard, const struct 
         [DATA_UNKNOWN] = "", [DATA_KEPT] = "kept", [DATA_LOST] = "LOST"};
     bool is_offline =
         fate_of_data(row) == DATA_LOST && lost_writes_are_all_offline(row->outcome.sweep.lost);
+    const struct result_time share = row->outcome.failed_shares.longest;
     struct row_figures figures = {.wait = shown_wait(row),
+                                  .failed_share = {share.known, share.ms},
                                   .data = is_offline ? "OFFLINE" : fates[fate_of_data(row)]};
     if (row->fault.exceeds_redundancy)
         return figures;
     const struct table_row *line = &standard->table.rows[row - standard->rows];
-    const struct result_time share = row->outcome.failed_shares.longest;
     figures.failover = table_shown_figures(line, QUANTITY_FAILOVER)[STATISTIC_TYPICAL];
     figures.convergence = table_shown_figures(line, QUANTITY_CONVERGENCE)[STATISTIC_TYPICAL];
-    figures.failed_share = (struct value){share.known, share.ms};
     return figures;
 }
 
@@ -72,6 +72,24 @@ const char *failed_share_words(struct value share)
     if (!share.known || percent <= 0)
         return share.known ? "0" : "-";
     return percent < 1 ? "<1 %" : str("%.0f %%", round(percent));
+}
+
+const char *describe_row_result(const struct standard *standard, const struct standard_row *row)
+{
+    if (row->verdict != STANDARD_SURVIVED && !shows_wait_after_repair(row))
+        return row->reason;
+    const struct row_figures figures = figures_of_row(standard, row);
+    const char *wait = time_words(figures.wait);
+    return SENTENCES(
+        row->reason,
+        IF(row->verdict == STANDARD_SURVIVED, "The cluster survived%s.",
+           IF(row->fault.exceeds_redundancy, ", after the outage that this fault must cause")),
+        shows_wait_after_repair(row) ? str("Clients were served again %s after the repair.", wait)
+                                     : IF(figures.wait.known, "The longest wait was %s.", wait),
+        IF(figures.failed_share.known && figures.failed_share.number > 0,
+           "In the worst run, %s of the requests failed.",
+           failed_share_words(figures.failed_share)),
+        IF(row->fault.missing, "The settings have no %s.", row->fault.missing->name));
 }
 
 struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *standard,

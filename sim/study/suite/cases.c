@@ -9,19 +9,18 @@
 /* Returns the name of a test case's outcome, such as "passed" or "safety broken". */
 const char *suite_kind_name(enum suite_kind kind)
 {
-#define X(id, name, status, junit) name,
+#define X(id, name, grade) name,
     static const char *const names[] = {SUITE_KINDS(X)};
 #undef X
     return names[kind];
 }
 
-/* Returns the process's exit status for this outcome. */
-int suite_kind_status(enum suite_kind kind)
+enum grade suite_kind_grade(enum suite_kind kind)
 {
-#define X(id, name, status, junit) status,
-    static const int statuses[] = {SUITE_KINDS(X)};
+#define X(id, name, grade) GRADE_##grade,
+    static const enum grade grades[] = {SUITE_KINDS(X)};
 #undef X
-    return statuses[kind];
+    return grades[kind];
 }
 
 /* Converts a run's verdict to the outcome of a test case. */
@@ -181,12 +180,4 @@ void suite_sort(struct suite *suite)
         for (uint32_t i = 0; i < suite->count; i++)
             if (severity_rank(&suite->cases[i]) == rank)
                 suite->sorted[count++] = &suite->cases[i];
-}
-
-enum suite_kind suite_most_serious(const struct suite *suite)
-{
-    for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)
-        if (suite_count(suite, kind) > 0)
-            return kind;
-    return SUITE_PASSED;
 }

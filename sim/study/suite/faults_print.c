@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "sim/base/object.h"
-#include "sim/show/comment.h"
 #include "sim/study/change/exercise.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/parts.h"
@@ -39,8 +38,7 @@ static const char *describe_doubt(const struct fault_comparison *all)
     if (*all->lost_reserve)
         return "tolerates fewer simultaneous failures than its baseline";
     if (all->unexercised.count)
-        return str("is not fully tested: %s",
-                   without_full_stop(describe_settings_no_fault_tests(&all->unexercised)));
+        return str("is not fully tested: %s", without_full_stop(describe_untested_changes(all)));
     return str("cannot be judged against its baseline. %s", without_full_stop(all->unjudged));
 }
 
@@ -112,15 +110,11 @@ void suite_faults_print_tables(const struct suite *suite, struct doc *doc)
          change = change->next) {
         if (!change->comparison)
             continue;
-        if (doc->format == DOC_MARKDOWN)
-            pr_comment_begin_collapsed(doc, "Standard faults");
-        else if (doc->format == DOC_HTML)
+        if (doc->format != DOC_TEXT)
             DOC_SECTION(doc, str("Standard faults for %s", change->scenarios.items[0]));
         DOC_SAY(doc, SENTENCES(describe_change(change), SIDES, str_capital(change->reason)),
                 .gap = true);
         fault_comparison_print_table(change->comparison, doc);
-        if (doc->format == DOC_MARKDOWN)
-            pr_comment_end_collapsed(doc);
     }
 }
 

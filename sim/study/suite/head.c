@@ -155,6 +155,8 @@ static struct head head_of_many(const struct suite *suite, enum doc_format forma
         head.faults_of = suite_case_head(suite, deciding, format).faults_of;
     head.ran = str("%s%s", str_counted(suite->count, "scenario"),
                    IF(head.faults_of, ", including %s", scenario_title(head.faults_of)));
+    if (format == DOC_MARKDOWN) /* it lists the cases too */
+        return head;
     for (uint32_t i = 0; i < suite->count && head.findings.count < OTHER_FAILURES_MAX; i++) {
         const struct suite_case *one = suite->sorted[i];
         if (one != deciding && one->failure_count && !one->swarm)
@@ -173,13 +175,14 @@ static struct head head_of_many(const struct suite *suite, enum doc_format forma
     return head;
 }
 
-void suite_print_head(const struct suite *suite, struct judgement judgement, struct doc *doc)
+struct head suite_head(const struct suite *suite, struct judgement judgement,
+                       enum doc_format format)
 {
-    struct head head = suite->count == 1 ? suite_case_head(suite, suite->cases, doc->format)
-                                         : head_of_many(suite, doc->format);
-    if (doc->format == DOC_TEXT && suite_blocks_of(suite).count)
+    struct head head = suite->count == 1 ? suite_case_head(suite, suite->cases, format)
+                                         : head_of_many(suite, format);
+    if (format == DOC_TEXT && suite_blocks_of(suite).count)
         head = (struct head){.indented = true}; /* the blocks follow */
     head.judgement = judgement;
-    add_changes(suite, doc->format, &head);
-    head_print(&head, doc);
+    add_changes(suite, format, &head);
+    return head;
 }

@@ -6,7 +6,8 @@
 #include "sim/study/suite/cases.h"
 
 /* A suite of one case has that case's head. A larger one counts its scenarios. */
-void suite_print_head(const struct suite *suite, struct judgement judgement, struct doc *doc);
+struct head suite_head(const struct suite *suite, struct judgement judgement,
+                       enum doc_format format);
 struct head suite_case_head(const struct suite *suite, const struct suite_case *one,
                             enum doc_format format);
 /* Returns all that a terminal shows below the verdict of a case. */

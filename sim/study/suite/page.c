@@ -15,13 +15,6 @@
 
 enum { PAGE_LINES = 80, LOSSES_NAMED = 3 };
 
-void suite_page_verdict(const struct overview *overview, FILE *out)
-{
-    struct doc doc = doc_terminal();
-    suite_print_head(overview->suite, overview->judgement, &doc);
-    doc_write(&doc, out);
-}
-
 static void print_skipped(const struct suite_case *one, struct doc *doc)
 {
     DOC_SAY(doc, str("%s: %s", str_escaped(path_basename(one->scenario.file)), one->refusal),
@@ -158,13 +151,6 @@ static void print_end(const struct suite *suite, const struct suite_end *end, st
               IF(skipped, ", %u skipped", skipped));
 }
 
-void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out)
-{
-    struct doc doc = doc_terminal();
-    print_end(suite, end, &doc);
-    doc_write(&doc, out);
-}
-
 /* Returns how many lines the page has left for its blocks. */
 static size_t lines_for_blocks(const struct overview *overview, struct suite_blocks blocks,
                                const struct suite_end *end)
@@ -172,23 +158,34 @@ static size_t lines_for_blocks(const struct overview *overview, struct suite_blo
     struct doc rest = doc_terminal();
     if (end->verbose || blocks.count < 2)
         return SIZE_MAX;
-    suite_print_head(overview->suite, overview->judgement, &rest);
+    const struct head head = suite_head(overview->suite, overview->judgement, DOC_TEXT);
+    head_print(&head, &rest);
     print_cases(overview->suite, blocks, false, &rest);
     print_end(overview->suite, end, &rest);
     return PAGE_LINES - min_u64(count_lines(str_take(doc_text(&rest))), PAGE_LINES);
 }
 
-void suite_page_cases(const struct overview *overview, const struct suite_end *end, FILE *out)
+void suite_print(const struct overview *overview, const struct suite_end *end, FILE *out)
 {
     const struct suite *suite = overview->suite;
     const struct suite_blocks blocks = suite_blocks_of(suite);
+    const struct head head = suite_head(suite, overview->judgement, DOC_TEXT);
     struct doc doc = doc_terminal();
-    suite_print_blocks(suite, blocks, lines_for_blocks(overview, blocks, end), &doc);
-    print_cases(suite, blocks, end->verbose, &doc);
-    if (end->verbose)
-        suite_faults_print_tables(suite, &doc);
+    doc.colour = end->colour;
+    head_print(&head, &doc);
+    if (end->as_table) {
+        table_print(&overview->table, 0, overview->table.count, &doc);
+        table_legend(&overview->table, &doc);
+    } else {
+        suite_print_blocks(suite, blocks, lines_for_blocks(overview, blocks, end), &doc);
+        print_cases(suite, blocks, end->verbose, &doc);
+        if (end->verbose)
+            suite_faults_print_tables(suite, &doc);
+        doc_write(&doc, out);
+        if (!suite->quick && !end->signal && suite_folder_for_user_code(suite->settings) &&
+            (end->verbose || blocks.count < 2))
+            suite_print_shrunk_failure(suite, out);
+    }
+    print_end(suite, end, &doc);
     doc_write(&doc, out);
-    if (!suite->quick && !end->signal && suite_folder_for_user_code(suite->settings) &&
-        (end->verbose || blocks.count < 2))
-        suite_print_shrunk_failure(suite, out);
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/base/csv.h"
 #include "sim/show/comment.h"
 
 /* A CI page takes 1 MiB per step. */
@@ -114,6 +115,26 @@ void table_write_junit(struct study_table *table, const char *screen, struct jun
     junit_write(junit, times, out);
 }
 
+/* ---- CSV ---- */
+
+void table_write_cells_csv(const struct study_table *table, FILE *out)
+{
+    static const char *const titles[] = {"name", "verdict", "exit_status", "changed", "details"};
+    struct csv csv = {.out = out};
+    for (size_t i = 0; i < countof(titles); i++)
+        csv_write_text(&csv, titles[i]);
+    csv_end_row(&csv);
+    for (size_t i = 0; i < table->count; i++) {
+        const struct cell *cell = &table->cells[i];
+        csv_write_text(&csv, cell->name);
+        csv_write_text(&csv, judgement_word_name(cell->judgement.word));
+        csv_write_count(&csv, (uint64_t)grade_status(cell->grade));
+        csv_write_count(&csv, cell->changed);
+        csv_write_text(&csv, cell->judgement.reason);
+        csv_end_row(&csv);
+    }
+}
+
 /* ---- the summary ---- */
 
 /* Lists the most serious cells first. If the verdict is about the only cell, it says all. */
@@ -124,9 +145,10 @@ static struct grid list_notable_cells(const struct study_table *table)
         for (const struct cell *cell = table->cells; cell < table->cells + table->count; cell++) {
             const struct judgement *judgement = &cell->judgement;
             if (rank(cell) == place && (place <= 2 * GRADE_PASSED || cell->changed))
-                GRID_ROW(&grid, first_given(cell->title, cell->name),
-                         judgement_word_name(judgement->word),
-                         str_shortened(judgement->reason, REASON_COLUMNS_MAX))
+                GRID_ROW(
+                    &grid, first_given(cell->title, cell->name),
+                    judgement_word_name(judgement->word),
+                    str_shortened(first_given(cell->brief, judgement->reason), REASON_COLUMNS_MAX))
             [1].paint = light_paint(judgement_light(judgement));
         }
     return grid;

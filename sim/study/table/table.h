@@ -37,6 +37,7 @@ struct cell {
     enum grade grade;           /* what it does to the exit status */
     struct judgement judgement; /* what people read; a skipped cell needs only the reason */
     const char *title;          /* people see this instead of `name` */
+    const char *brief;          /* and this instead of the reason, beside the title */
     bool changed;               /* it differs from A or from its baseline */
     const char *kind;           /* the type of its failure in JUnit, such as "objective missed" */
     const char *detail;         /* lines of plain text on a failure */
@@ -75,6 +76,8 @@ int table_status(const struct study_table *table);
 /* Writes one case per cell. `screen` is what the terminal shows. Frees table->junit. */
 void table_write_junit(struct study_table *table, const char *screen, struct junit_times times,
                        FILE *out);
+/* Writes one row per cell, for a study without columns of its own. */
+void table_write_cells_csv(const struct study_table *table, FILE *out);
 /* Writes one screen of Markdown: the verdict, and the cells that changed, failed or warn.
  * `details`, which is Markdown too, follows in a collapsed section. */
 void table_write_summary(const struct study_table *table, const char *details, struct doc *doc);

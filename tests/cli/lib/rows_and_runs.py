@@ -28,7 +28,7 @@ def facts_of(link):
 
 def check_time(shown, number, note):
     if shown in ("-", "until repaired"):
-        assert (number, note) == ("", shown.strip("-")), (shown, number, note)
+        assert note == shown.strip("-"), (shown, number, note)
         return
     value, unit = re.findall(r"([\d.]+) (\w+)", shown)[0]
     ms = float(value) * {"us": 1e-3, "ms": 1, "s": 1e3, "min": 6e4}[unit]
@@ -37,16 +37,21 @@ def check_time(shown, number, note):
 
 
 rows = [list(cells_of(row)) for row in table.split("<tr")[1:]]
-for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), strict=True):
+lines = [line for line in csv.DictReader((folder / "results.csv").open()) if line["word"]]
+for row, line in zip(rows, lines, strict=True):
     (title, _), (verdict, page), (failover, _), (converge, _), _, (wait, wait_page), (failed, failed_page), (data, _) = row
-    assert line["title"] in title and (line["verdict"], line["data"] or "-") == (verdict, data), (row, line)
+    assert line["title"] in title and (line["word"], line["data"] or "-") == (verdict, data), (row, line)
     check_time(failover, line["failover_ms.p50"], line["failover_note"])
     check_time(converge, line["convergence_ms.p50"], line["convergence_note"])
     check_time(wait, line["wait_ms.max"], line["wait_note"])
     if line.get("side") == "A":
         continue
     facts = facts_of(page)
-    assert facts["verdict"] == verdict, (title, verdict, facts["verdict"], facts["judged"])
+    lead = facts["linkedResult"]
+    assert facts["verdict"] == lead["word"] == verdict, (title, verdict, facts["verdict"], facts["judged"])
+    assert (line["verdict"] == "survived") == ("The cluster survived" in lead["text"]), (title, lead)
+    assert "*" not in wait or f"{wait.strip('*')} after the repair" in lead["text"], (title, wait, lead)
+    assert line["verdict"] != "weakness" or "as expected" not in facts["judged"], (title, facts["judged"])
     assert page.endswith(f"-seed{line['seed']}.html"), (page, line["seed"])
     assert (folder / page).parent.joinpath(facts["linkedFrom"]["path"]).samefile(folder / "index.html")
     assert verdict != "PASS" or wait_page in (page, None), title

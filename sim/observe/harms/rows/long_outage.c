@@ -2,6 +2,23 @@
 #include "sim/observe/harms/series.h"
 #include "sim/observe/judge/promise.h"
 
+/* A scenario with clients and faults warms up until the first of them begins. A first election that
+ * ends during the warm-up delays nobody. */
+static bool ends_during_warm_up(const struct harm_view *view, const struct outage *outage)
+{
+    const struct cluster_state *cluster = view->cluster;
+    const struct scenario *scenario = cluster->scenario;
+    if (!outage->cold_start || outage->ending == ENDED_NEVER || !scenario->client_count ||
+        !cluster->deed_count || cluster->deeds[0].began_ns < outage->to_ns)
+        return false;
+    for (const struct client_plan *client = scenario->clients;
+         client < scenario->clients + scenario->client_count; client++)
+        if (client->from_ns < outage->to_ns ||
+            (client->read.given && client->read.from_ns < outage->to_ns))
+            return false;
+    return true;
+}
+
 /* Counts the long outages of the Raft leader and of partitions. In the result, `subject` is 1 + the
  * partition's number if a partition had the longest outage, and 0 otherwise. */
 static struct harm_sign detect_long_outage(const struct harm_view *view)
@@ -12,6 +29,8 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
     uint64_t longest_of_partition_ns = 0; /* a sum would grow with the number of partitions */
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_LEADERS, &one);) {
         uint64_t length_ns = long_downtime_ns(view, &one);
+        if (length_ns && ends_during_warm_up(view, &one))
+            continue;
         uint64_t ended_ns =
             one.ending == ENDED_NEVER ? 0 : one.to_ns - outage_downtime(view, &one).from_ns;
         if (one.subject == OUTAGE_OF_LEADER)

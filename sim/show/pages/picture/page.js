@@ -486,11 +486,11 @@ function showLinkBack({path, title, remark}) {
   $('linked-from').hidden = false;
 }
 
-/* Leads with the result of the table's cell. What the run's own verdict found wrong follows it. */
+/* Leads with the result of the table's cell. If the run alone has another verdict, what that found wrong follows. */
 function showLinkedResult(facts) {
   const {word, light, text} = facts.linkedResult;
   Object.assign($('verdict'), {textContent: word, className: light === 'green' ? 'plain' : light});
-  $('judged').textContent = facts.verdict === 'PASS' ? text : `${text} In this run, ${facts.judged}.`;
+  $('judged').textContent = ['PASS', word].includes(facts.verdict) ? text : `${text} In this run, ${facts.judged}.`;
 }
 
 function showVerdictAndResults({facts}) {

@@ -1,23 +1,13 @@
-#include "sim/study/suite/junit.h"
+#include "sim/study/suite/ci.h"
 
 #include <string.h>
 
 #include "sim/base/embedded.h"
-#include "sim/base/paths.h"
+#include "sim/base/markdown.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/head.h"
-#include "sim/study/suite/judgement.h"
+#include "sim/study/suite/parts.h"
 #include "sim/study/suite/words.h"
-
-/* ---- cases ---- */
-
-static enum junit_outcome suite_kind_outcome(enum suite_kind kind)
-{
-#define X(id, name, status, junit) JUNIT_##junit,
-    static const enum junit_outcome outcomes[] = {SUITE_KINDS(X)};
-#undef X
-    return outcomes[kind];
-}
 
 /* Folders as packages: "scenarios.incidents" of scenarios/incidents/acks-1.json. */
 static const char *class_of(const char *file)
@@ -46,27 +36,29 @@ static const char *name_of(const struct suite *suite, const struct suite_case *o
     return suite_plain_name(one);
 }
 
-static void add_case(struct junit *junit, const struct suite *suite, const struct suite_case *one)
+static struct cell cell_of_case(const struct suite *suite, const struct suite_case *one)
 {
-    struct str_scope scope = str_scope_begin();
-    enum junit_outcome outcome = suite_kind_outcome(one->kind);
     const char *class = class_of(one->scenario.file);
-    const char *message =
-        one->kind == SUITE_SKIPPED ? str("skipped: %s", one->refusal) : suite_case_line(suite, one);
-    const char *detail = suite_kind_fails(one->kind) ? suite_detail(suite, one) : "";
-    junit_add_case(junit, &(struct junit_case){.class = class,
-                                               .name = name_of(suite, one, class),
-                                               .file = one->scenario.file,
-                                               .line = suite_failure_line(one),
-                                               .work_ns = one->work_ns,
-                                               .outcome = outcome,
-                                               .message = outcome == JUNIT_PASSED ? "" : message,
-                                               .type = suite_outcome_name(one),
-                                               .detail = detail});
-    str_scope_end(scope);
+    bool improved = one->kind >= SUITE_AS_EXPECTED && suite_case_improved(one);
+    struct cell cell = {name_of(suite, one, class),
+                        suite_kind_grade(one->kind),
+                        suite_case_judgement(suite, one),
+                        .title = suite_name(one),
+                        .brief = one->refusal ? one->refusal
+                                 : improved   ? one->change_words
+                                              : suite_outcome_reason(one),
+                        .changed = improved,
+                        .kind = suite_outcome_name(one),
+                        .detail = suite_kind_fails(one->kind) ? suite_detail(suite, one) : "",
+                        .class = class,
+                        .file = one->scenario.file,
+                        .line = suite_failure_line(one),
+                        .work_ns = one->work_ns};
+    if (cell.grade == GRADE_SKIPPED)
+        cell.judgement.reason = one->kind == SUITE_SKIPPED ? str("skipped: %s", one->refusal)
+                                                           : suite_case_line(suite, one);
+    return cell;
 }
-
-/* ---- harms: not all schemas of JUnit let a case that passed have children ---- */
 
 /* name="harm.no-leader" value="FILE: no working leader for ..", or "expected_harm.no-leader" */
 static void add_harms(struct junit *junit, const struct suite *suite, enum harm_id id)
@@ -82,8 +74,6 @@ static void add_harms(struct junit *junit, const struct suite *suite, enum harm_
 
 static void add_properties(const struct suite *suite, struct junit *junit)
 {
-    for (uint32_t i = 0; i < suite->settings->count; i++)
-        junit_add_property(junit, "set", suite->settings->items[i]);
     for (uint32_t i = 0; i < suite->count; i++)
         junit_add_objectives(junit, suite->cases[i].scenario.file, &suite->cases[i].objectives);
     uint32_t outweighed = 0;
@@ -108,12 +98,46 @@ static void add_output(const struct suite *suite, struct text *lines)
     }
 }
 
-void suite_junit(const struct suite *suite, struct junit_times times, FILE *out)
+struct study_table suite_table(const struct suite *suite)
 {
-    struct junit junit = {0};
-    add_properties(suite, &junit);
+    struct study_table table = {"test", .changes = suite->settings};
     for (uint32_t i = 0; i < suite->count; i++)
-        add_case(&junit, suite, &suite->cases[i]);
-    add_output(suite, &junit.output);
-    junit_write(&junit, times, out);
+        table_add_cell(&table, cell_of_case(suite, &suite->cases[i]));
+    add_properties(suite, &table.junit);
+    add_output(suite, &table.junit.output);
+    return table;
+}
+
+struct head suite_summary_head(const struct overview *overview)
+{
+    struct head head = suite_head(overview->suite, overview->judgement, DOC_MARKDOWN);
+    findings_add_caveat(&head.findings, overview_caveats(overview->suite));
+    return head;
+}
+
+void suite_print_summary_details(const void *of, struct doc *doc)
+{
+    enum { ROWS_MAX = 600 };
+    const struct overview *overview = of;
+    const struct suite *suite = overview->suite;
+    table_print(&overview->table, 0, min_u64(suite->count, ROWS_MAX), doc);
+    DOC_SAY(doc, IF(suite->count > ROWS_MAX, "The page has no room for %u more results.",
+                    suite->count - ROWS_MAX));
+    overview_print_legend(overview, doc);
+    if (suite->count > 1)
+        suite_objectives_table(suite, doc);
+    suite_print_notes(suite, doc);
+    suite_default_limits(suite, doc);
+    suite_faults_print_tables(suite, doc);
+    DOC_SAY(doc, str("%s, raftsim " RAFTSIM_VERSION ".", str_counted(suite->ended, "run")));
+    for (size_t i = 0; i < overview->noted; i++) {
+        const struct suite_case *one = suite->sorted[i];
+        if (!suite_kind_fails(one->kind) && !one->veto && !one->upgrade &&
+            !suite_case_has_open_cluster(one))
+            continue;
+        doc_print(doc, "\n<pre>\n");
+        markdown_escape_pre(doc_text(doc),
+                            str("%s\n%s", suite_case_line(suite, one), suite_detail(suite, one)));
+        doc_print(doc, "</pre>\n");
+    }
 }
