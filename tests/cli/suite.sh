@@ -151,7 +151,7 @@ holds "folders are walked in the order of names" test "$(grep -o ' file="[^"]*' 
 holds "and counts failures and errors apart" \
     grep -q 'tests="5" failures="2" errors="2" skipped="0"' j.xml
 holds "a summary has a row for each failure" sh -c '[ "$(grep -c "^| .*raftsim" s.md)" -eq 4 ]'
-holds "and the details folded" grep -q '<details><summary>FAIL  slow' s.md
+holds "and the details folded" sh -c "sed -n '/^<details>/,\$p' s.md | grep -q '^FAIL  slow'"
 holds "each case names the file" grep -q ' file="many/deep/a.json" line="2"' j.xml
 holds "and the line of the expectation of all runs" grep -q ' file="many/slow.json" line="2"' j.xml
 holds "or of the item that hit nothing" grep -q ' file="many/nobody.json" line="3"' j.xml
@@ -184,7 +184,7 @@ plan harms/late '{"duration": "9s", "cluster": {"nodes": 3}, "sweep": {"seeds": 
 expect "a long outage passes if nothing is expected of it" 0 \
     "$program" test harms --junit harms.xml --summary harms.md
 holds "but is listed without -v, with its harm and the number of runs" says_like "WARN late \(4 seeds\): all 4 runs"
-holds "an expected harm is counted, and not listed" eval 'lacks "WARN stated" && judged WARN "2 of 3 scenarios have a warning"'
+holds "an expected harm is no warning" eval 'lacks "WARN stated" && judged WARN "1 of 3 scenarios has a warning"'
 holds "the verdict names the unexpected harm" judged WARN "late" "all 4 runs"
 holds "the last line keeps its form" last_line_is "3 passed, 0 failed"
 holds "the page of harms fits 80 columns" fits <(grep -v "$program" out)
@@ -194,10 +194,10 @@ holds "XML with harms is valid" valid harms.xml
 holds "has no failure for them" grep -q 'failures="0" errors="0"' harms.xml
 holds "and lists them, the gravest first" test "$(grep -o '[a-z_]*harm\.[a-z-]*' harms.xml | head -n 2 | xargs)" = \
     "expected_harm.no-leader harm.long-outage"
-holds "the summary's verdict is not green" grep -qF '**WARN** 2 of 3 scenarios' harms.md
-holds "its first row has the unexpected harm" sh -c "grep -A 1 -m 1 '^|---' harms.md | grep -q '^| late .*--seed 3'"
+holds "the summary's verdict is not green" grep -qF '**WARN** 1 of 3 scenarios' harms.md
+holds "its first row has the unexpected harm" sh -c "grep -A 1 -m 1 '^|---' harms.md | grep -q '^| late | WARN | all 4 runs'"
 "$program" test harms -v >out
-holds "-v lists the expected harm" said "^WARN  stated .*as expected"
+holds "-v lists the expected harm" said "^PASS  stated .*as expected"
 quorum_lost harms/silent '"sweep": {"seeds": "3..6"}'
 expect "a cluster that ends broken fails" 1 "$program" test harms
 holds "  but the long outage still passes" last_line_is "3 passed, 1 failed"
