@@ -35,9 +35,9 @@ holds "  with a row for each side" test "$(grep -c '^crash,.*,[AB].$' "$folder/o
 PATH=/nowhere "$program" test --preset etcd --only crash --runs 2 --format csv --out "$folder/page" >"$folder/out" 2>"$folder/err"
 holds "a page has the CSV that test --preset prints" cmp "$folder/out" "$folder/page/results.csv"
 
-plan long '{"duration": "100s", "cluster": {"nodes": 3}, '"$crash"'}'
+plan long '{"duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, '"$crash"'}'
 expect "the tolerance of availability is a share of the unavailable time" 1 \
-    "$program" compare "$folder/long.json" --strict --metric availability --set cluster.raft.election_ticks=30 --runs 20
+    "$program" compare "$folder/long.json" --strict --metric availability --set cluster.raft.election_ticks=20 --runs 20
 
 plan stuck '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "raft-rs", "election_ticks": 10}},
   "disk": {"fsync": "2.5s"}, "expected_harms": ["no-leader", "term-churn"], "sweep": {"seeds": "1..3"}}'
