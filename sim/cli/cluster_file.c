@@ -1,5 +1,4 @@
 /* Describes a cluster by a scenario's file, where cluster_resolve.c does so by flags. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/input.h"
@@ -18,40 +17,6 @@ static bool check_changes_cluster(const char *item, struct error *error)
             return refuse(error, "--set: the standard faults do not use a scenario's \"%s\"",
                           unused[i]);
     return true;
-}
-
-static bool refuse_in_file(struct error *error, const char *file, const struct place *place,
-                           const char *format, ...) __attribute__((format(printf, 4, 5)));
-
-static bool refuse_in_file(struct error *error, const char *file, const struct place *place,
-                           const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    refuse_place(error, file, place, format, arguments);
-    va_end(arguments);
-    return false;
-}
-
-/* Puts the place of `key`, or of the nearest object around it, before the error's sentence. */
-static bool locate_refusal(const char *file, const struct settings *changes, const char *key,
-                           struct error *error)
-{
-    const char *sentence = str("%s", error->text);
-    struct deployed_file *deployed = allocate(1, sizeof *deployed);
-    struct json tree;
-    if (scenario_tree(&tree, file, changes, deployed, error)) {
-        const cJSON *value = tree.root;
-        for (const cJSON *inner; *key && (inner = json_step(value, &key)); key += *key == '.')
-            value = inner;
-        struct place place;
-        json_place(&tree, value, true, &place);
-        refuse_in_file(error, file, &place, "%s", sentence);
-    }
-    json_close(&tree);
-    deployed_file_close(deployed);
-    free(deployed);
-    return false;
 }
 
 static bool describe_as_saved(struct described_cluster *described, const struct scenario *scenario,
@@ -78,12 +43,12 @@ bool cluster_read_scenario(struct resolved_cluster *cluster, const char *file, b
         return refuse(error, "the standard faults need files that can be read again, not a pipe");
     struct scenario scenario;
     struct described_cluster *described = &cluster->described;
-    bool ok =
-        scenario_read(&scenario, file, applied, error) &&
-        check_settings_file_not_empty(&scenario, error) &&
-        (as_saved ? describe_as_saved(described, &scenario, applied, error)
-                  : describe_cluster(described, &scenario, scenario.deployed_shape, error) ||
-                        locate_refusal(scenario.file, applied, described->refused_key, error));
+    bool ok = scenario_read(&scenario, file, applied, error) &&
+              check_settings_file_not_empty(&scenario, error);
+    if (ok && as_saved)
+        ok = describe_as_saved(described, &scenario, applied, error);
+    else if (ok)
+        describe_cluster(described, &scenario, scenario.deployed_shape);
     scenario_close(&scenario);
     if (!ok)
         return false;

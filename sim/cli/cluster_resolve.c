@@ -154,17 +154,6 @@ static bool read_settings_file(struct resolved_cluster *cluster, const struct cl
     return true;
 }
 
-/* Takes the preset and the version that the servers' image or --set has selected. */
-static void take_model(struct cluster_spec *spec, const cJSON *raft)
-{
-    const cJSON *version = json_member(raft, VERSION_KEY);
-    const char *like = releases_of_raft(raft).like;
-    spec->preset = preset_named_in(raft);
-    spec->like = like ? preset_find(like) : NULL;
-    if (version)
-        spec->version = cJSON_IsString(version) ? version->valuestring : json_number(version);
-}
-
 /* Returns the position of the setting that a flag gives, or system_setting_count() if the selected
  * preset lacks it. Two presets may have different rows for one name. */
 static size_t position_of_flag(const struct cluster_spec *spec, size_t named_position)
@@ -201,7 +190,8 @@ bool cluster_read_settings(struct resolved_cluster *cluster, const struct cluste
     if (!override_model(cluster, flags, error) ||
         (file && !read_settings_file(cluster, flags, values, error)))
         return false;
-    take_model(cluster_spec, raft_of(cluster));
+    cluster_spec->preset = preset_named_in(raft_of(cluster));
+    take_server_version(cluster_spec, raft_of(cluster));
     if (flags->has_two_files && !flags->to_edit &&
         !system_resolve_settings(cluster_spec->preset->name, values, &cluster->filed, error))
         return false;
@@ -267,7 +257,8 @@ void cluster_match_unknown_patch(struct resolved_cluster *cluster,
     json_add(&cluster->deployed, raft, VERSION_KEY, cJSON_CreateString(version), raft);
     cluster->model_items[cluster->model_item_count++] =
         str("cluster.raft." VERSION_KEY "=%s", version);
-    take_model(spec, raft);
+    spec->preset = preset_named_in(raft);
+    take_server_version(spec, raft);
     default_pre_vote(spec);
     remove_timers_of_later_versions(raft, &spec->setup);
     remove_timers_of_later_versions(raft, &cluster->filed);
@@ -482,7 +473,8 @@ static void add_declared_topic(struct resolved_cluster *cluster, const struct cl
                                const struct shape_topic *declared)
 {
     struct cluster_spec *spec = &cluster->cluster_spec;
-    struct spec_topic topic = {.origin = origin_of_count(cluster, &declared->replicas)};
+    struct spec_topic topic = {.count = declared->count,
+                               .origin = origin_of_count(cluster, &declared->replicas)};
     snprintf(topic.name, sizeof topic.name, "%s", declared->name);
     const char *subject = str("topic %s", declared->name);
     topic.replicas = declared->replicas.value ? declared->replicas.value : spec->replicas;
@@ -496,14 +488,7 @@ static void add_declared_topic(struct resolved_cluster *cluster, const struct cl
     if (!declared->min_isr && spec->origins[SPEC_MIN_ISR].kind == SPEC_ASSUMED &&
         topic.replicas < 3)
         topic.min_isr = 1;
-    uint32_t i = 0;
-    while (i < spec->topic_count &&
-           (spec->topics[i].replicas != topic.replicas || spec->topics[i].min_isr != topic.min_isr))
-        i++;
-    if (i == spec->topic_count)
-        spec->topics[spec->topic_count++] = topic;
-    spec->topics[i].count += declared->count;
-    spec->topics[i].kinds |= 1U << (declared - cluster->found.shape.topics);
+    add_to_kind_of_topics(spec, &topic)->kinds |= 1U << (declared - cluster->found.shape.topics);
 }
 
 /* Files that hold no defaults of the brokers say nothing about other topics. The ordinary faults

@@ -234,6 +234,8 @@ static bool count_learners(struct reader *reader, const cJSON *value)
     uint64_t count;
     if (!bind_value(reader, &field, value, &count))
         return false;
+    if (count > field.high) /* a field's limit of 0 means none */
+        return refuse_value(reader, value, "every node is a voter, so none can be a learner");
     uint32_t id = voters ? 1 : scenario->node_count + 1 - (uint32_t)count;
     for (; count; id++)
         if (!raft_set_has(&members->voters, id)) {

@@ -1,4 +1,5 @@
 # Tests the standard faults on a scenario's cluster: on request, and in the gate against a baseline.
+any_cluster_law=$PWD/tests/drawn/any_cluster_law.py
 . tests/cli/lib/deployments.sh
 
 faults() { "$program" test "$1.json" --standard-faults --quick --jobs 1 "${@:2}"; }
@@ -72,13 +73,29 @@ jq '.topics += [{name: "__consumer_offsets", partitions: 3, min_insync_replicas:
 expect "a scenario with an offsets topic can be printed" 0 generated offsets crash
 holds "  with that topic's own options" json_has '.topics[1] | .min_insync_replicas == 3 and .flush_each_record'
 
-plan learner '{"duration": "9s", "cluster": {"nodes": 4,
-"learners": 1}}'
-refused "learners are refused by name" 'learner.json:2:1: $.cluster.learners: the standard faults do not support learners' \
-    test learner.json --standard-faults
-refused "so are topics without a preset that has brokers" "need a preset with brokers" \
-    test topics.json --standard-faults --set cluster.raft.preset=etcd
-refused "and a change to the faults that do not run" 'do not use a scenario'\''s "duration"' test own.json --standard-faults --set duration=1s
+# ---- every valid cluster gets them ----
+
+plan learner '{"duration": "15s", "cluster": {"nodes": 4, "learners": 1, "raft": {"preset": "etcd"}},
+  "clients": [{"propose": {"every": "200ms"}}], "timeline": [{"at": "5s", "do": "stop", "node": "leader", "for": "3s"}], "sweep": {"seeds": "1..20"}}'
+expect "a cluster with a learner gets the standard faults" 0 faults learner --only rejoin --only replace
+tells "  and the learner is listed" "learners: 1"
+generated learner rejoin >"$folder/out"
+holds "  and the follower that is cut off is a voter" json_has '.cluster.learners == ["n4"] and [.timeline[] | .to[0] // .node] == ["n1", "n1", "n2"]'
+refused "a learner needs a node that does not vote" "every node is a voter" run learner.json --set cluster.nodes=3 --set cluster.voters=3
+plan mixed '{"cluster": {"nodes": ["only", "both", "c", "d", "far"], "controllers": ["both", "c", "d"], "brokers": ["only", "both", "far"],
+  "never_lead": ["c"], "zones": {"p": ["only", "c"], "q": ["both"]}}, "topics": [{"name": "t", "partitions": 1}],
+  "clients": [{"produce": {"topic": "t", "every": "1s"}}, {"propose": {"every": "1s"}, "timeout": "3s"}]}'
+expect "so do mixed controllers, nodes without a zone, and topics without a preset" 0 faults mixed --only controller-crash
+tells "  and they are listed" "controllers: 1+1+1" "c never leads" "(2 nodes without a zone)"
+generated mixed second-failure >"$folder/out"
+holds "  and a fault hits the partition's real leader last, with the Raft client too" json_has '.timeline[-1].node == "far" and .clients[1].timeout == "3s"'
+jq '.topics = [range(13) | {name: "t\(.)", partitions: 1, min_insync_replicas: (. % 4 + 1), flush_each_record: (. % 8 > 3), unclean_leader_election: (. > 7)}]
+    | .clients = [{produce: {topic: "t0", every: "1s"}}]' topics.json >many.json
+expect "too many kinds of topics skip one row" 0 faults many --only controller-crash
+tells "  with the reason" "only the first 12 kinds of topics are tested"
+holds "every random valid cluster gets the standard faults" python3 -B "$any_cluster_law" "$program" "$folder" "$(few_or_all 30 500)"
+
+refused "a change to the faults that do not run is refused" 'do not use a scenario'\''s "duration"' test own.json --standard-faults --set duration=1s
 refused "and flags for a second description" "--nodes needs --preset" test own.json --standard-faults --nodes 5
 refused "and several scenarios" "use raftsim compare" test own.json topics.json --standard-faults
 
@@ -91,12 +108,12 @@ for seed in range(int(sys.argv[2])):
     draw = random.Random(seed)
     names = draw.sample([f"{letter}{number}" for letter in "nbcx" for number in range(1, 5)], draw.randint(2, 8))
     zones = {}
-    for name in draw.sample(names, len(names)):
+    for name in draw.sample(names, draw.choice([len(names), draw.randint(1, len(names))])):
         zones.setdefault(draw.choice("pqrs"), []).append(name)
     some = draw.sample(names, draw.randint(1, len(names) - 1))
     others = [name for name in names if name not in some]
     roles = draw.choice([{"never_lead": some}, {"controllers": some}, {"controllers": some, "brokers": names},
-                         {"controllers": names, "brokers": others}])
+                         {"controllers": names, "brokers": others}, {"learners": some}, {"controllers": some, "brokers": [some[0], *others]}])
     scenario = {"cluster": {"nodes": names, "zones": zones, **roles, "raft": {"preset": "etcd"}}}
     if "controllers" in roles:
         scenario["cluster"]["raft"]["preset"] = "kraft"
@@ -104,6 +121,8 @@ for seed in range(int(sys.argv[2])):
     with open("drawn.json", "w") as file:
         json.dump(scenario, file)
     got = json.loads(subprocess.check_output([sys.argv[1], "new", "drawn.json", "--fault", "pause"]))["cluster"]
+    if isinstance(got["nodes"], int):
+        got["nodes"] = [f"n{number + 1}" for number in range(got["nodes"])]
     if isinstance(got["zones"], list):
         got["zones"] = {zone: got["nodes"][at::len(zones)] for at, zone in enumerate(got["zones"])}
     assert all(set(got[key]) == set(nodes) for key, nodes in {"nodes": names, **roles}.items()), (seed, got)
@@ -152,8 +171,10 @@ expect "  and the command for the old cluster runs" 0 eval "${replay%% | *}"
 holds "  on the saved zones" json_has '.cluster.zones == ["p", "q", "r"]'
 expect "--skip leaves only the doubt about less redundancy" 6 gate a.json "${two_zones[@]}" --skip standard-faults
 tells "  and says so" "Skipped on request: the standard faults."
-expect "a cluster that the standard faults cannot run only warns" 0 gate a.json --set cluster.nodes=4 --set cluster.learners=1
-tells "  with the reason" WARN "could not be compared" "do not support learners"
+"$program" baseline save learner.json --jobs 1 >/dev/null
+expect "a comparison that cannot be made is undecided" 6 gate learner.json --set 'topics=[{"name": "t", "partitions": 1}]'
+tells "  with the reason" "could not be compared" "Only one of the two clusters has brokers."
+expect "turning pre-vote off fails beside a learner too" 1 gate learner.json --set cluster.raft.pre_vote=false
 "$program" baseline save a.json --jobs 1 "${two_zones[@]}" >/dev/null
 expect "saving the baseline accepts the change" 0 gate a.json "${two_zones[@]}"
 

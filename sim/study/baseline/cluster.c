@@ -134,8 +134,9 @@ bool describe_saved_cluster(struct described_cluster *cluster, const struct save
 {
     struct scenario scenario = {0};
     *cluster = (struct described_cluster){0};
-    bool ok = variant_read(&scenario, file, saved->text, NULL, error) &&
-              describe_cluster(cluster, &scenario, saved->shape, error);
+    bool ok = variant_read(&scenario, file, saved->text, NULL, error);
+    if (ok)
+        describe_cluster(cluster, &scenario, saved->shape);
     scenario_close(&scenario);
     return ok;
 }

@@ -16,7 +16,8 @@ bool baseline_cluster_may_differ(const struct baseline_check *check);
 /* The caller closes the result. */
 struct saved_cluster baseline_saved_cluster(const struct baseline_check *check);
 void saved_cluster_close(struct saved_cluster *saved);
-/* As describe_cluster. `file` is the scenario that the baseline belongs to. */
+/* Fails if the saved scenario is no longer valid. `file` is the scenario that the baseline belongs
+ * to. */
 bool describe_saved_cluster(struct described_cluster *cluster, const struct saved_cluster *saved,
                             const char *file, struct error *error);
 

@@ -138,13 +138,16 @@ static void choose_overrides(const struct standard *standard, struct standard_ro
     row->changes = (struct settings){(uint32_t)kept.count, kept.items};
 }
 
-/* Succeeds also if the user's code lacks what only this fault needs. What the first row needs, all
- * rows do. */
+/* Succeeds also if the cluster or the user's code lacks what only this fault needs. What the first
+ * row needs, all rows do. */
 static bool read_row_scenario(const struct standard *standard, struct standard_row *row,
                               struct error *error)
 {
-    if (!write_fault_scenario(&row->text, standard->cluster, &row->fault, SCENARIO_TO_TEST, error))
-        return false;
+    if (!write_fault_scenario(&row->text, standard->cluster, &row->fault, SCENARIO_TO_TEST,
+                              error)) {
+        row->fault.why_not = str("%s", error->text);
+        return row > standard->rows;
+    }
     if (variant_read(&row->scenario, row->fault.name, text_of(&row->text), &row->changes, error)) {
         row->scenario.preset_alias = standard->cluster->alias; /* the text has the full name */
         return true;
@@ -171,11 +174,11 @@ void select_standard_row(struct standard_row *row)
 static bool open_row(const struct standard *standard, struct standard_row *row, struct error *error)
 {
     const struct cluster_fault *fault = &row->fault;
+    choose_overrides(standard, row);
+    if (!fault->why_not && !read_row_scenario(standard, row, error))
+        return false;
     row->cause = fault->why_not;
     if (!row->cause) {
-        choose_overrides(standard, row);
-        if (!read_row_scenario(standard, row, error))
-            return false;
         row->cause = selection_why_skipped(standard->request.selection, fault->name, fault->name);
         row->skipped = row->cause != NULL;
     }
@@ -212,7 +215,7 @@ bool standard_faults_open(struct standard *standard, const struct cluster_spec *
             SENTENCES(standard->doubt.reason, "The test's client never stops writing, but", idle),
             .forbids_pass = true};
     if (ok && settings_elector(request->settings) && !standard->rows->scenario.elector->epochs &&
-        elector_find(cluster->preset->elector)->epochs)
+        cluster->preset->elector && elector_find(cluster->preset->elector)->epochs)
         return refuse(error, "Kafka's standard faults need an elector with broker sessions; test "
                              "this one without --preset");
     return ok;

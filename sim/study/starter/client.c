@@ -1,6 +1,6 @@
 #include "sim/study/starter/client.h"
 
-#include "sim/base/quantity.h"
+#include "sim/study/starter/parts.h"
 
 enum client_routing client_routing_of_spec(const struct cluster_spec *given)
 {
@@ -22,11 +22,6 @@ uint64_t client_deadline_ns(const struct cluster_spec *given)
                                     : usual_client_of(given->preset->name)->deadline_ns;
 }
 
-static const char *time_key(const char *key, uint64_t ns)
-{
-    return str("\"%s\": \"%s\"", key, duration_write(ns).text);
-}
-
 static const char *retry_after_key(const struct usual_client *usual)
 {
     if (usual->retry_min_ns == usual->retry_max_ns)
@@ -46,8 +41,7 @@ static const char *usual_keys(const struct usual_client *usual)
                 usual->keepalive_ns ? time_key("keepalive", usual->keepalive_ns) : "");
 }
 
-void append_client_json(struct text *text, const struct cluster_spec *given, uint64_t every_ns,
-                        uint64_t from_ns)
+const char *raft_client_keys(const struct cluster_spec *given, uint64_t every_ns, uint64_t from_ns)
 {
     const struct usual_client *usual = usual_client_of(given->preset->name);
     enum client_routing routing = client_routing_of_spec(given);
@@ -55,18 +49,17 @@ void append_client_json(struct text *text, const struct cluster_spec *given, uin
     bool is_real = preset_is_real_system(given->preset->name);
     const char *times =
         JOIN(", ", time_key("every", every_ns), from_ns ? time_key("from", from_ns) : "");
-    if (is_real && !given->client) {
-        text_add(text, "{\"propose\": {%s}%s}", times,
-                 IF(deadline_ns != usual->deadline_ns, ", %s", time_key("timeout", deadline_ns)));
-        return;
-    }
+    if (is_real && !given->client)
+        return str("\"propose\": {%s}%s", times,
+                   IF(deadline_ns != usual->deadline_ns, ", %s", time_key("timeout", deadline_ns)));
     /* A client from --client is written out, so that it stays the same with a user's library. */
     const char *ask = routing == ROUTING_ROTATE ? "\"ask\": \"any\""
                       : is_real                 ? "\"ask\": \"leader\""
                                                 : "";
-    text_add(text, "{\"propose\": {%s}, %s%s,\n               %s}", JOIN(", ", times, ask),
-             routing == ROUTING_ONE ? "\"endpoints\": \"n1\", " : "",
-             time_key("timeout", deadline_ns), usual_keys(usual));
+    return str(
+        "\"propose\": {%s}, %s%s,\n               %s", JOIN(", ", times, ask),
+        IF(routing == ROUTING_ONE, "\"endpoints\": %s, ", quoted_node(given, SPEC_VOTERS, 1)),
+        time_key("timeout", deadline_ns), usual_keys(usual));
 }
 
 static const char *describe_raft_client(const struct cluster_spec *given,

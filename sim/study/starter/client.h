@@ -6,10 +6,9 @@
 #include "sim/scenario/scenario.h"
 #include "sim/study/starter/starter.h"
 
-/* Adds the JSON object of a Raft client that writes at this interval. A second line is indented to
- * follow `  "clients": [`. */
-void append_client_json(struct text *text, const struct cluster_spec *given, uint64_t every_ns,
-                        uint64_t from_ns);
+/* Returns the JSON members of a Raft client that writes at this interval. A second line is indented
+ * to follow `  "clients": [{`. */
+const char *raft_client_keys(const struct cluster_spec *given, uint64_t every_ns, uint64_t from_ns);
 /* Returns how long that client waits for a request, including its retries. */
 uint64_t client_deadline_ns(const struct cluster_spec *given);
 /* Returns the client's name and deadline, and the flags that change them. */

@@ -1,11 +1,35 @@
 #include "raft/membership.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/standbys.h"
+#include "sim/scenario/versions.h"
 #include "sim/study/starter/described.h"
 
 uint64_t count_spec_voters(const struct cluster_spec *given)
 {
-    return voters_among((uint32_t)given->nodes, given->setup.options.host.target_voters);
+    return given->voters
+               ? given->voters
+               : voters_among((uint32_t)given->nodes, given->setup.options.host.target_voters);
+}
+
+uint64_t count_combined_nodes(const struct cluster_spec *given)
+{
+    return !given->combined ? 0
+           : given->mixed   ? given->mixed
+                            : min_u64(given->nodes, given->brokers);
+}
+
+uint64_t count_all_nodes(const struct cluster_spec *given)
+{
+    return given->brokers + given->nodes - count_combined_nodes(given) + given->learners;
+}
+
+void take_server_version(struct cluster_spec *spec, const cJSON *raft)
+{
+    const cJSON *version = json_member(raft, VERSION_KEY);
+    const char *like = releases_of_raft(raft).like;
+    spec->like = like ? preset_find(like) : NULL;
+    if (version)
+        spec->version = cJSON_IsString(version) ? version->valuestring : json_number(version);
 }
 
 const char *elector_name_of(const struct cluster_spec *given)
@@ -117,6 +141,8 @@ struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
 {
     struct cluster_spec reshaped = *given;
     reshaped.nodes = shape->nodes;
+    reshaped.voters = shape->voters;
+    reshaped.has_listed_zones = false;
     reshaped.nodes_per_zone = shape->nodes_per_zone;
     reshaped.brokers_per_zone = shape->brokers_per_zone;
     reshaped.roles = shape->roles;
@@ -141,6 +167,20 @@ struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
         changed.origins[SPEC_REPLICAS].line = changed.origins[SPEC_MIN_ISR].line = 0;
     }
     return changed;
+}
+
+struct spec_topic *add_to_kind_of_topics(struct cluster_spec *spec, const struct spec_topic *topic)
+{
+    for (struct spec_topic *kind = spec->topics; kind < spec->topics + spec->topic_count; kind++)
+        if (kind->replicas == topic->replicas && kind->min_isr == topic->min_isr &&
+            kind->unclean == topic->unclean && kind->flushes == topic->flushes) {
+            kind->count += topic->count;
+            return kind;
+        }
+    if (spec->topic_count == SHAPE_TOPICS_MAX)
+        return NULL;
+    spec->topics[spec->topic_count] = *topic;
+    return &spec->topics[spec->topic_count++];
 }
 
 const struct spec_topic *find_declared_topic(const struct cluster_spec *given, const char *name)

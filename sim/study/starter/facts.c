@@ -5,14 +5,18 @@
 #include "sim/scenario/bind.h"
 #include "sim/show/grid.h"
 #include "sim/study/starter/client.h"
-#include "sim/study/starter/described.h"
+#include "sim/study/starter/parts.h"
 
-static const char *describe_zones(const struct zones *zones)
+static const char *describe_zones(const struct cluster_spec *given)
 {
-    struct strs names = {0};
-    for (uint64_t zone = 0; zone < zones->count; zone++)
-        strs_add(&names, zones->names[zone]);
-    return names.count ? strs_join(names, ", ") : "none";
+    const struct strs names = list_all_zones(given);
+    uint64_t outside = 0;
+    for (uint64_t id = 1; id <= given->nodes; id++)
+        outside += zone_of_node(given, SPEC_VOTERS, id) == NO_ZONE;
+    for (uint64_t id = count_combined_nodes(given) + 1; id <= given->brokers; id++)
+        outside += zone_of_node(given, SPEC_BROKERS, id) == NO_ZONE;
+    return str("%s%s", names.count ? strs_join(names, ", ") : "none",
+               IF(outside, " (%s without a zone)", str_counted(outside, "node")));
 }
 
 static const char *describe_round_trip(const struct cluster_spec *given)
@@ -54,14 +58,12 @@ const char *describe_spec_roles(const struct cluster_spec *given)
     if (!given->source)
         return describe_voter_roles(&given->roles, given->nodes);
     struct strs roles = {0};
-    for (uint64_t i = 0; i < min_u64(given->nodes, VOTER_ROLES_MAX); i++) {
-        const cJSON *name = json_member(given->source->names, str("n%" PRIu64, i + 1));
-        if (name && given->roles.of[i] != VOTER_PLAIN)
-            strs_add(&roles, str("%s %s", name->valuestring,
+    for (uint64_t i = 0; i < given->nodes; i++)
+        if (!voter_may_lead(given, i + 1))
+            strs_add(&roles, str("%s %s", name_of_node(given, SPEC_VOTERS, i + 1),
                                  given->roles.of[i] == VOTER_ARBITER   ? "is an arbiter"
                                  : given->roles.of[i] == VOTER_DELAYED ? "is delayed"
                                                                        : "never leads"));
-    }
     return strs_join(roles, ", ");
 }
 
@@ -92,7 +94,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
         [SPEC_REPLICAS] = {"replicas", .number = given->replicas},
         [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
         [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
-        [SPEC_ZONES] = {"zones", .value = describe_zones(&given->zones)},
+        [SPEC_ZONES] = {"zones", .value = describe_zones(given)},
         [SPEC_STORAGE] = {"disks", .value = storage_text(given)},
         [SPEC_TOGETHER] = {"down at once", .value = describe_shared_failures(given)},
         [SPEC_RTT] = {"round trip", .value = describe_round_trip(given)},
@@ -103,6 +105,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
         [SPEC_ACKS] = {"acks",
                        .value = given->file && given->brokers ? describe_acks(given) : NULL},
         [SPEC_ROLES] = {"roles", .value = *roles ? roles : NULL},
+        [SPEC_LEARNERS] = {"learners", .number = given->learners},
     };
     if (!*roles && (given->origins[SPEC_ROLES].kind || given->origins[SPEC_ROLES].needs))
         all[SPEC_ROLES].value = "none";
@@ -117,7 +120,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
         all[SPEC_TIMERS].name = "other timers";
     if (count_spec_voters(given) < given->nodes)
         all[SPEC_VOTERS].name = "voters and stand-bys";
-    if (given->combined && given->nodes <= given->brokers)
+    if (count_combined_nodes(given) == given->nodes)
         all[SPEC_VOTERS].name = "combined controllers";
     size_t count = 0;
     for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {

@@ -1,11 +1,11 @@
-/* Declares the tables of standard faults, and the helpers for building their scenarios
- * (plan.c). */
+/* Declares the tables of standard faults, and the helpers that plan them. */
 #ifndef SIM_STUDY_STARTER_PARTS_H
 #define SIM_STUDY_STARTER_PARTS_H
 
 #include <string.h>
 
-#include "sim/study/starter/starter.h"
+#include "sim/base/quantity.h"
+#include "sim/study/starter/described.h"
 
 /* The schedule of a standard fault. Clients start after the warm-up. The fault begins at a random
  * instant soon after, because the phase of the timers affects an election. */
@@ -14,6 +14,7 @@
 #define FAULT_LAST_NS (5 * NS_PER_S)
 #define AFTER_REPAIR_NS (15 * NS_PER_S)
 #define STEP_NS (30 * NS_PER_S) /* between the steps of maintenance */
+#define WRITE_INTERVAL_NS (100 * NS_PER_MS)
 
 /* The seeds of a scenario's sweep. A 95 % confidence interval for the p99 of failovers needs 368.
  */
@@ -39,16 +40,19 @@ struct suggested_limits {
     uint64_t failover_ns, wait_ns;
 };
 
-/* The parts of a scenario that is being generated. Each fault's `plan` function fills in the
- * fields after `warm_ns`. */
+/* What one fault adds to the cluster's scenario. The fields after `warm_ns` begin with the values
+ * of the usual fault, and the fault's `plan` function changes them. */
 struct fault_plan {
     const struct cluster_spec *given;
     const struct cluster_fault *row;
     struct scenario_timing timing;
     uint64_t warm_ns; /* the end of the warm-up, which only a very slow cold start prolongs */
 
-    struct text description;
-    struct text keys; /* the scenario's clients, timeline and so on; each ends with ",\n" */
+    const char *description;
+    struct strs timeline, clients; /* JSON objects; without clients, the usual ones are added */
+    uint64_t clients_from_ns;
+    const char *consumer_at; /* the quoted name of the consumer's node, or NULL */
+    const char *measured;    /* the value of that key, or NULL */
     struct suggested_limits limits;
     bool has_spare; /* a Raft cluster gets one more node, which is down until it is added */
     bool churns;    /* term churn is certain, because the system lacks pre-vote */
@@ -58,10 +62,32 @@ struct fault_plan {
     uint64_t end_ns, seeds;
 };
 
+/* A fault that stops something can hold up the cluster until it is repaired. One that only slows
+ * things down cannot, so an outage that happens to span its end is an ordinary one. */
+enum fault_force { FAULT_STOPS, FAULT_SLOWS };
+
+/* The JSON members of a timeline entry. If its target depends on the cluster, `target` returns it,
+ * and `rest` follows it. */
+struct fault_action {
+    const char *members;
+    const char *(*target)(struct fault_plan *plan);
+    const char *rest;
+    enum fault_force force;
+};
+#define DO(action) "\"do\": \"" action "\", \"node\": "
+#define DO_TO(action, node) DO(action) "\"" node "\""
+#define POWER_LOSS ", \"power\": true"
+#define OPTIONAL ", \"optional\": true"
+#define PACKET_LOSS "\"do\": \"loss\", \"probability\": 0.05"
+#define SLOW_SYNCS DO_TO("disk-slow", "leader") ", \"fsync\": \"" STANDARD_SLOW_SYNC_MS "ms\""
+
 struct fault_definition {
     const char *name;  /* NULL ends the table */
     const char *title; /* NULL if only `raftsim new` offers this fault */
-    void (*plan)(struct fault_plan *plan);
+    const char *description;
+    /* It lasts STANDARD_FAULT_NS. A fault with any other timeline leaves that to `plan`. */
+    struct fault_action action;
+    void (*plan)(struct fault_plan *plan); /* optional */
     /* Returns why the fault cannot be tested on this cluster, or NULL. Optional. */
     const char *(*why_not)(const struct cluster_spec *given);
     /* If true, the fault is tested once for each zone. Each test is named "NAME:ZONE", and has the
@@ -89,9 +115,12 @@ struct fault_definition {
 extern const struct fault_definition raft_faults[], kafka_faults[];
 extern const struct fault_definition raft_brief_crash, kafka_brief_crash;
 
+/* Fills `rows` with the table's faults for this cluster, and returns their number. `untitled_too`
+ * includes the faults that only `raftsim new` offers. */
+size_t list_faults_of_table(const struct cluster_spec *given, const struct fault_definition *table,
+                            bool untitled_too, struct cluster_fault *rows);
 struct fault_plan plan_standard_fault(const struct cluster_spec *given,
                                       const struct cluster_fault *row);
-void fault_plan_close(struct fault_plan *plan);
 uint32_t harms_expected_in_plan(const struct fault_plan *plan, enum scenario_use use);
 /* Plans a run without faults, to check whether the simulated cluster changes leader as often as a
  * real cluster did. */
@@ -103,6 +132,11 @@ static inline bool must_inline_value(const struct cluster_spec *given, enum spec
 {
     const struct spec_origin *origin = &given->origins[property];
     return !given->follows || origin->kind != SPEC_FROM_FILE || !origin->line;
+}
+
+static inline const char *time_key(const char *key, uint64_t ns)
+{
+    return str("\"%s\": \"%s\"", key, duration_write(ns).text);
 }
 
 /* Rounds up to a whole number of seconds. The result is in ns. */
@@ -118,67 +152,88 @@ static inline uint64_t round_up_to_plain_time(uint64_t ns)
     return (ns + step_ns - 1) / step_ns * step_ns;
 }
 
-/* Begins a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. */
-void plan_begin_timeline_entry(struct text *text, uint64_t first_ns, uint64_t spread_ns);
-/* Begins the entry of a standard fault. */
-void plan_begin_standard_entry(struct fault_plan *plan);
-void add_client_and_begin_timeline(struct fault_plan *plan);
-void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
-                                    const char *consumer_keys);
-/* Returns EXAMPLE_TOPIC, unless the files declare a topic of that name with other values. */
-const char *name_of_topic(const struct cluster_spec *given);
-void add_orders_topic_and_elector(struct fault_plan *plan);
-/* Returns the keys that the user's files give the producer, each as `, "key": value`. */
-const char *keys_of_first_producer(const struct cluster_spec *given);
+/* ---- timelines (plan.c) ---- */
+
+/* These add an entry with the given JSON members: at a fixed time, at a random one in [first_ns,
+ * first_ns + spread_ns], and at the time of a standard fault. */
+void plan_step(struct fault_plan *plan, uint64_t at_ns, const char *members);
+void plan_step_between(struct fault_plan *plan, uint64_t first_ns, uint64_t spread_ns,
+                       const char *members);
+void plan_fault(struct fault_plan *plan, const char *members);
+/* Returns the members with those that give the entry its length. */
+const char *lasting(const char *members, uint64_t for_ns, enum fault_force force);
+/* Adds a standard fault that stops something for STANDARD_FAULT_NS. */
+void plan_outage(struct fault_plan *plan, const char *members);
+/* Sets the duration for faults that take `faults_ns` in all. */
+void plan_length(struct fault_plan *plan, uint64_t faults_ns);
+
+const char *quoted_node(const struct cluster_spec *given, enum spec_property group, uint64_t id);
+/* Returns the id of the zone's first voter that may lead, or else of its first voter, or 0. */
+uint64_t first_possible_leader(const struct cluster_spec *given, uint64_t zone);
+void start_with_leader(struct fault_plan *plan, uint64_t voter);
+/* Moves the leader to one of these nodes, if there are any, before the clients start. */
+void move_leader_to(struct fault_plan *plan, const char *nodes);
+/* Returns the JSON targets for the leader and for `count` - 1 other voters, at most once per plan.
+ */
+struct strs choose_voters(struct fault_plan *plan, uint64_t count);
+const char *a_follower(struct fault_plan *plan);
+/* Returns the JSON target for the row's zone. */
+const char *the_zone(struct fault_plan *plan);
+
+/* Plans a crash of the leader and `count` - 1 other voters. */
+void plan_crash_of_voters(struct fault_plan *plan, uint64_t count);
+void plan_voters_together(struct fault_plan *plan);
+/* Plans the only standard fault that waits for a healthy cluster: others must overlap their steps.
+ * `stops_service` says that the cluster cannot spare a node. */
+void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_service);
+void plan_full_restart(struct fault_plan *plan);
+/* The new pods are not simulated: with empty disks, they form another cluster or none. */
+void plan_deleted_pods(struct fault_plan *plan);
+
+bool voters_fail_together(const struct cluster_spec *given);
+bool pods_lose_disks(const struct cluster_spec *given);
+const char *skip_reason_if_single_node(const struct cluster_spec *given);
+
+/* ---- replicas (kafka_faults.c) ---- */
+
+const char *a_following_broker(struct fault_plan *plan);
+void plan_two_replicas(struct fault_plan *plan);
+const char *skip_reason_if_single_replica(const struct cluster_spec *given);
+
+/* ---- topics and clients (workload.c) ---- */
+
+enum topic_position { ORDERS_POSITION, OFFSETS_POSITION };
+
+struct placed_partition {
+    uint32_t partition, replica_count;
+    uint16_t replicas[RAFT_NODES_MAX]; /* ids among the brokers; the first leads */
+};
+/* Returns the topic's first partition that the first broker leads. The first broker is the one that
+ * leads the first partition of the clients' topic. */
+struct placed_partition find_partition_of_first_broker(const struct cluster_spec *given,
+                                                       enum topic_position topic);
 /* Returns the partition of the offsets topic that has the most replicas in this zone. */
 uint32_t find_offsets_partition_most_in(const struct cluster_spec *given, uint64_t zone);
 /* Returns the declared topic that suffers most from the row's lost site or two lost replicas, or
  * NULL if none suffers more than a topic with the cluster's own replicas and min ISR. */
 const struct spec_topic *find_weakest_topic(const struct cluster_spec *given,
                                             const struct cluster_fault *row);
-void plan_follower_power_loss(struct fault_plan *plan);
-const char *skip_reason_if_single_replica(const struct cluster_spec *given);
-void plan_two_replicas(struct fault_plan *plan);
-/* Returns the id of the zone's first voter that may lead, or else of its first voter. */
-uint64_t first_possible_leader(const struct cluster_spec *given, uint64_t zone);
-/* Writes the cluster's usual clients, and begins a standard entry. */
-void begin_fault_plan(struct fault_plan *plan);
+/* Returns EXAMPLE_TOPIC, unless the files declare a topic of that name with other values. */
+const char *name_of_topic(const struct cluster_spec *given);
+/* Returns the keys that a file gives this client, each as `, "key": value`. `part` is "produce" or
+ * "consume". */
+const char *keys_of_filed_client(const struct cluster_spec *given, const char *part,
+                                 uint32_t index);
+/* These return JSON objects. The plan of the topics may lack a row. */
+struct strs list_topics(const struct fault_plan *plan);
+struct strs list_clients(const struct fault_plan *plan);
+/* Returns the value of the key "elector", or NULL if the scenario needs none. */
+const char *elector_json(const struct cluster_spec *given);
 
-/* A fault that stops something can hold up the cluster until it is repaired. One that only slows
- * things down cannot, so an outage that happens to span its end is an ordinary one. */
-enum fault_force { FAULT_SLOWS, FAULT_STOPS };
-/* Completes an entry with its length. */
-void plan_end_timeline_entry(struct fault_plan *plan, uint64_t for_ns, enum fault_force force);
-/* Closes the timeline of standard faults that take `faults_ns` in all, and sets the duration. */
-void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns);
-/* Plans the only standard fault that waits for a healthy cluster: others must overlap their steps.
- * `stops_service` says that the cluster cannot spare a node. */
-void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_service);
-/* `nodes` is the JSON target for those whose disks go with their pods. The new pods are not
- * simulated: with empty disks, they form another cluster or none. */
-void plan_deleted_pods(struct fault_plan *plan, const char *nodes);
+/* ---- placement.c ---- */
 
-const char *quoted_voter(const struct cluster_spec *given, uint64_t id);
-/* Returns a timeline entry that moves the leader to one of these nodes before the clients start, or
- * "" if there is nothing to move. */
-const char *transfer_entry(const struct fault_plan *plan, const char *nodes);
-void move_leader_to(struct fault_plan *plan, const char *nodes);
-/* Writes the clients and opens the timeline. After it, target_for_voter returns the JSON target for
- * the leader at place 1, and for other voters at the following places. */
-void begin_fault_of_voters(struct fault_plan *plan);
-const char *target_for_voter(const struct cluster_spec *given, uint64_t place);
-/* Plans a crash of the leader and `count` - 1 other voters. */
-void plan_crash_of_voters(struct fault_plan *plan, uint64_t count);
-
-bool voters_fail_together(const struct cluster_spec *given);
-bool pods_lose_disks(const struct cluster_spec *given);
-
-/* Plans one temporary fault. `action` holds the JSON members of its timeline entry. */
-void plan_fault(struct fault_plan *plan, enum fault_force force, const char *description,
-                const char *action);
-void finish_fault_plan(struct fault_plan *plan, enum fault_force force);
-void plan_full_restart(struct fault_plan *plan);
-void plan_voters_together(struct fault_plan *plan);
-const char *skip_reason_if_single_node(const struct cluster_spec *given);
+bool voter_may_lead(const struct cluster_spec *given, uint64_t id);
+/* Unlike the spec's zones, these include the ones that are too many to be tested. */
+struct strs list_all_zones(const struct cluster_spec *given);
 
 #endif

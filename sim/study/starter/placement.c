@@ -1,12 +1,71 @@
-/* Decides which zone each node of a generated scenario is in. */
+/* Gives each node its name and zone: those of the user's scenario, or else generated ones. */
 #include <inttypes.h>
 
-#include "sim/study/starter/described.h"
+#include "sim/study/starter/parts.h"
 
 static uint64_t size_of_group(const struct cluster_spec *given, enum spec_property group)
 {
-    must(group == SPEC_VOTERS || group == SPEC_BROKERS);
-    return group == SPEC_VOTERS ? given->nodes : given->brokers;
+    must(group == SPEC_VOTERS || group == SPEC_BROKERS || group == SPEC_LEARNERS);
+    return group == SPEC_VOTERS    ? given->nodes
+           : group == SPEC_BROKERS ? given->brokers
+                                   : given->learners;
+}
+
+/* Returns NULL for a node that no scenario lists, such as a new member. */
+static const struct listed_node *find_listed_node(const struct cluster_spec *given,
+                                                  enum spec_property group, uint64_t id)
+{
+    const struct spec_source *source = given->source;
+    if (!source)
+        return NULL;
+    const struct node_list *list = group == SPEC_VOTERS    ? &source->voters
+                                   : group == SPEC_BROKERS ? &source->brokers
+                                                           : &source->learners;
+    return id <= list->count ? &list->items[id - 1] : NULL;
+}
+
+static bool is_name_listed(const struct spec_source *source, const char *name)
+{
+    const struct node_list lists[] = {source->voters, source->brokers, source->learners};
+    for (const struct node_list *list = lists; list < lists + countof(lists); list++)
+        for (size_t i = 0; i < list->count; i++)
+            if (strcmp(list->items[i].name, name) == 0)
+                return true;
+    return false;
+}
+
+const char *name_of_node(const struct cluster_spec *given, enum spec_property group, uint64_t id)
+{
+    if (group == SPEC_VOTERS && id <= count_combined_nodes(given))
+        group = SPEC_BROKERS;
+    const struct listed_node *listed = find_listed_node(given, group, id);
+    if (listed)
+        return listed->name;
+    const char *name = str("%c%" PRIu64,
+                           group == SPEC_BROKERS ? 'b'
+                           : given->brokers      ? 'c'
+                                                 : 'n',
+                           id);
+    while (given->source && is_name_listed(given->source, name))
+        name = str("%s-new", name);
+    return name;
+}
+
+bool voter_may_lead(const struct cluster_spec *given, uint64_t id)
+{
+    return id > VOTER_ROLES_MAX || given->roles.of[id - 1] == VOTER_PLAIN;
+}
+
+/* ---- zones ---- */
+
+struct strs list_all_zones(const struct cluster_spec *given)
+{
+    if (given->source && given->source->zones.count)
+        return given->source->zones;
+    struct strs names = {0};
+    for (uint64_t zone = 0; zone < given->zones.count; zone++)
+        strs_add(&names, given->zones.names[zone]);
+    return names;
 }
 
 static const struct zone_counts *counts_of_group(const struct cluster_spec *given,
@@ -20,7 +79,7 @@ static const struct zone_counts *counts_of_group(const struct cluster_spec *give
 static const struct zone_counts *counts_for_node(const struct cluster_spec *given,
                                                  enum spec_property group, uint64_t id)
 {
-    if (!given->combined || id > min_u64(given->nodes, given->brokers))
+    if (id > count_combined_nodes(given))
         return counts_of_group(given, group);
     bool voters_decide = given->nodes_per_zone.length &&
                          (given->nodes <= given->brokers || !given->brokers_per_zone.length);
@@ -50,8 +109,12 @@ static uint64_t place_nodes(const struct cluster_spec *given, enum spec_property
 {
     uint64_t zone = 0;
     for (uint64_t id = 1; given->zones.count && id <= count; id++) {
-        zone = choose_zone(counts_for_node(given, group, id), placed, given->zones.count);
-        placed[zone]++;
+        const struct listed_node *listed =
+            given->has_listed_zones ? find_listed_node(given, group, id) : NULL;
+        zone = listed ? listed->zone
+                      : choose_zone(counts_for_node(given, group, id), placed, given->zones.count);
+        if (zone < ZONES_MAX)
+            placed[zone]++;
     }
     return zone;
 }
@@ -60,14 +123,6 @@ uint64_t zone_of_node(const struct cluster_spec *given, enum spec_property group
 {
     must(id > 0);
     return place_nodes(given, group, id, (uint64_t[ZONES_MAX]){0});
-}
-
-const char *name_of_node(const struct cluster_spec *given, enum spec_property group, uint64_t id)
-{
-    bool is_broker = group == SPEC_BROKERS || (given->combined && id <= given->brokers);
-    const char *name = str("%c%" PRIu64, is_broker ? 'b' : given->brokers ? 'c' : 'n', id);
-    const cJSON *own = given->source ? json_member(given->source->names, name) : NULL;
-    return own ? own->valuestring : name;
 }
 
 uint64_t count_in_zone(const struct cluster_spec *given, enum spec_property group, uint64_t zone)
@@ -87,7 +142,8 @@ uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone)
 
 bool zone_is_empty(const struct cluster_spec *given, uint64_t zone)
 {
-    return !count_in_zone(given, SPEC_VOTERS, zone) && !count_in_zone(given, SPEC_BROKERS, zone);
+    return !count_in_zone(given, SPEC_VOTERS, zone) && !count_in_zone(given, SPEC_BROKERS, zone) &&
+           !count_in_zone(given, SPEC_LEARNERS, zone);
 }
 
 uint64_t zone_with_most_voters(const struct cluster_spec *given)
@@ -107,9 +163,13 @@ bool has_counts_per_zone(const struct cluster_spec *given)
 const char *describe_counts_per_zone(const struct cluster_spec *given, enum spec_property group)
 {
     struct strs counts = {0};
-    for (uint64_t zone = 0; zone < given->zones.count; zone++)
+    uint64_t others = size_of_group(given, group);
+    for (uint64_t zone = 0; zone < given->zones.count; zone++) {
         strs_add(&counts, str("%" PRIu64, count_in_zone(given, group, zone)));
-    return counts.count ? strs_join(counts, "+") : str("%" PRIu64, size_of_group(given, group));
+        others -= count_in_zone(given, group, zone);
+    }
+    strs_add(&counts, IF(others || !counts.count, "%" PRIu64, others));
+    return strs_join(counts, "+");
 }
 
 void measure_zones_in_use(struct cluster_spec *given)

@@ -1,6 +1,4 @@
-#include <inttypes.h>
-
-#include "sim/base/quantity.h"
+/* Works out the times of a cluster, and has the parts that the faults' timelines are made of. */
 #include "sim/scenario/bind.h"
 #include "sim/study/starter/parts.h"
 
@@ -117,64 +115,136 @@ static struct scenario_timing timing_of_cluster(const struct cluster_spec *given
     return timing;
 }
 
-void plan_begin_timeline_entry(struct text *text, uint64_t first_ns, uint64_t spread_ns)
+void plan_length(struct fault_plan *plan, uint64_t faults_ns)
 {
-    text_add(text, "    {\"at\": {\"uniform\": [\"%s\", \"%s\"]}, ", duration_write(first_ns).text,
-             duration_write(first_ns + spread_ns).text);
-}
-
-void plan_begin_standard_entry(struct fault_plan *plan)
-{
-    plan_begin_timeline_entry(&plan->keys, plan->warm_ns + FAULT_FIRST_NS,
-                              FAULT_LAST_NS - FAULT_FIRST_NS);
-    text_add(&plan->keys, "\"wait_for_leader\": true,\n     ");
-}
-
-void plan_end_timeline_entry(struct fault_plan *plan, uint64_t for_ns, enum fault_force force)
-{
-    text_add(&plan->keys, ", \"for\": \"%s\"%s}", duration_write(for_ns).text,
-             force == FAULT_STOPS ? ", \"until_repaired\": true" : "");
-}
-
-void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns)
-{
-    text_add(&plan->keys, "\n  ],\n");
     plan->end_ns = plan->warm_ns + FAULT_LAST_NS + faults_ns + AFTER_REPAIR_NS;
 }
 
-static void add_clients_and_open_timeline(struct fault_plan *plan)
+/* If the cluster has measured leader changes, plans a long run without faults instead. */
+struct fault_plan plan_standard_fault(const struct cluster_spec *given,
+                                      const struct cluster_fault *row)
 {
-    if (plan->given->brokers)
-        add_workload_and_open_timeline(plan, plan->warm_ns, "");
-    else
-        add_client_and_begin_timeline(plan);
+    const struct fault_definition *fault = row->fault;
+    const struct fault_action *action = &fault->action;
+    struct fault_plan plan = {given, row, timing_of_cluster(given),
+                              .description = fault->description,
+                              .seeds = fault->quiet ? SEEDS_WITHOUT_FAILOVER : SEEDS_WITH_FAILOVER};
+    plan.clients_from_ns = plan.warm_ns = max_u64(WARM_UP_NS, plan.timing.elected_ns);
+    if (given->changes.count) {
+        plan_long_run(&plan);
+        return plan;
+    }
+    plan_length(&plan, STANDARD_FAULT_NS);
+    if (action->members) {
+        const char *target = action->target ? action->target(&plan) : "";
+        plan_fault(&plan, lasting(JOIN("", action->members, target, action->rest),
+                                  STANDARD_FAULT_NS, action->force));
+    }
+    if (fault->plan)
+        fault->plan(&plan);
+    if (row->loses_quorum) /* no limit could be met */
+        plan.limits = (struct suggested_limits){0};
+    return plan;
 }
 
-void begin_fault_plan(struct fault_plan *plan)
+/* ---- entries of the timeline ---- */
+
+void plan_step(struct fault_plan *plan, uint64_t at_ns, const char *members)
 {
-    add_clients_and_open_timeline(plan);
-    plan_begin_standard_entry(plan);
+    strs_add(&plan->timeline, str("{%s, %s}", time_key("at", at_ns), members));
 }
 
-void finish_fault_plan(struct fault_plan *plan, enum fault_force force)
+void plan_step_between(struct fault_plan *plan, uint64_t first_ns, uint64_t spread_ns,
+                       const char *members)
 {
-    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, force);
-    plan_end_timeline(plan, STANDARD_FAULT_NS);
+    strs_add(&plan->timeline,
+             str("{\"at\": {\"uniform\": [\"%s\", \"%s\"]}, %s}", duration_write(first_ns).text,
+                 duration_write(first_ns + spread_ns).text, members));
 }
 
-void plan_fault(struct fault_plan *plan, enum fault_force force, const char *description,
-                const char *action)
+void plan_fault(struct fault_plan *plan, const char *members)
 {
-    text_add(&plan->description, "%s", description);
-    begin_fault_plan(plan);
-    text_add(&plan->keys, "%s", action);
-    finish_fault_plan(plan, force);
+    plan_step_between(plan, plan->warm_ns + FAULT_FIRST_NS, FAULT_LAST_NS - FAULT_FIRST_NS,
+                      str("\"wait_for_leader\": true,\n     %s", members));
 }
 
-uint64_t count_all_nodes(const struct cluster_spec *given)
+const char *lasting(const char *members, uint64_t for_ns, enum fault_force force)
 {
-    return given->combined ? max_u64(given->brokers, given->nodes) : given->brokers + given->nodes;
+    return JOIN(", ", members, time_key("for", for_ns),
+                IF(force == FAULT_STOPS, "\"until_repaired\": true"));
 }
+
+void plan_outage(struct fault_plan *plan, const char *members)
+{
+    plan_fault(plan, lasting(members, STANDARD_FAULT_NS, FAULT_STOPS));
+}
+
+/* ---- targets ---- */
+
+const char *quoted_node(const struct cluster_spec *given, enum spec_property group, uint64_t id)
+{
+    return json_quoted(name_of_node(given, group, id));
+}
+
+uint64_t first_possible_leader(const struct cluster_spec *given, uint64_t zone)
+{
+    uint64_t first = 0;
+    for (uint64_t id = 1; id <= given->nodes; id++) {
+        if (zone_of_node(given, SPEC_VOTERS, id) != zone)
+            continue;
+        if (voter_may_lead(given, id))
+            return id;
+        first = first ? first : id;
+    }
+    return first;
+}
+
+void move_leader_to(struct fault_plan *plan, const char *nodes)
+{
+    if (*nodes && count_spec_voters(plan->given) > 1)
+        plan_step(
+            plan, plan->warm_ns - WARM_UP_NS / 2,
+            str("\"wait_for_leader\": true, \"do\": \"transfer\", \"to\": [%s]" OPTIONAL, nodes));
+}
+
+void start_with_leader(struct fault_plan *plan, uint64_t voter)
+{
+    plan_step(plan, 3 * plan->given->zones.longest_ns,
+              str(DO("campaign") "%s" OPTIONAL, quoted_node(plan->given, SPEC_VOTERS, voter)));
+}
+
+struct strs choose_voters(struct fault_plan *plan, uint64_t count)
+{
+    const struct cluster_spec *given = plan->given;
+    /* The target "follower" can be a node that does not vote, so such a cluster gets names. */
+    bool needs_names = count_all_nodes(given) > given->nodes;
+    uint64_t leader = 1;
+    while (!voter_may_lead(given, leader))
+        leader++;
+    struct strs voters = STRS(needs_names ? quoted_node(given, SPEC_VOTERS, leader) : "\"leader\"");
+    if (needs_names && !given->brokers) /* so that the transfer seldom counts as a failover */
+        start_with_leader(plan, leader);
+    if (needs_names)
+        move_leader_to(plan, voters.items[0]);
+    for (uint64_t id = 1; voters.count < count; id++)
+        if (id != leader)
+            strs_add(&voters, needs_names && id <= given->nodes
+                                  ? quoted_node(given, SPEC_VOTERS, id)
+                                  : "\"follower\"");
+    return voters;
+}
+
+const char *a_follower(struct fault_plan *plan)
+{
+    return choose_voters(plan, 2).items[1];
+}
+
+const char *the_zone(struct fault_plan *plan)
+{
+    return str("\"zone:%s\"", plan->given->zones.names[plan->row->instance]);
+}
+
+/* ---- faults that clusters with and without brokers share ---- */
 
 const char *skip_reason_if_single_node(const struct cluster_spec *given)
 {
@@ -183,74 +253,23 @@ const char *skip_reason_if_single_node(const struct cluster_spec *given)
 
 void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_service)
 {
-    begin_fault_plan(plan);
-    text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
-    text_add(
-        &plan->keys,
-        "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"healthy_for\": \"0s\"",
-        duration_write(STEP_NS).text);
-    plan_end_timeline_entry(plan, STANDARD_RESTART_NS, stops_service ? FAULT_STOPS : FAULT_SLOWS);
-    plan_end_timeline(plan, (nodes - 1) * STEP_NS);
+    const char *roll =
+        str(DO_TO("stop", "each:node") ", %s, \"healthy_for\": \"0s\"", time_key("every", STEP_NS));
+    plan->description = "each node in turn is stopped and started again, the leader last";
+    plan_fault(plan, lasting(roll, STANDARD_RESTART_NS, stops_service ? FAULT_STOPS : FAULT_SLOWS));
+    plan_length(plan, (nodes - 1) * STEP_NS);
 }
 
 void plan_full_restart(struct fault_plan *plan)
 {
-    begin_fault_plan(plan);
-    text_add(&plan->description, "all processes are killed at once, and started again");
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"all\"");
-    plan_end_timeline_entry(plan, STANDARD_RESTART_NS, FAULT_STOPS);
-    plan_end_timeline(plan, STANDARD_RESTART_NS);
-}
-
-const char *quoted_voter(const struct cluster_spec *given, uint64_t id)
-{
-    const char *prefix = given->combined && id <= given->brokers ? "b" : "c";
-    return str("\"%s%" PRIu64 "\"", given->brokers ? prefix : "n", id);
-}
-
-const char *transfer_entry(const struct fault_plan *plan, const char *nodes)
-{
-    return IF(*nodes && count_spec_voters(plan->given) > 1,
-              "    {\"at\": \"%s\", \"wait_for_leader\": true, \"do\": \"transfer\", \"to\": [%s], "
-              "\"optional\": true}",
-              duration_write(plan->warm_ns - WARM_UP_NS / 2).text, nodes);
-}
-
-void move_leader_to(struct fault_plan *plan, const char *nodes)
-{
-    const char *entry = transfer_entry(plan, nodes);
-    text_add(&plan->keys, "%s%s", entry, IF(*entry, ",\n"));
-}
-
-/* The target "follower" can be a node that does not vote, so such a cluster gets names. */
-static bool needs_names_of_voters(const struct cluster_spec *given)
-{
-    return count_all_nodes(given) > given->nodes;
-}
-
-void begin_fault_of_voters(struct fault_plan *plan)
-{
-    add_clients_and_open_timeline(plan);
-    if (needs_names_of_voters(plan->given))
-        move_leader_to(plan, quoted_voter(plan->given, 1));
-}
-
-const char *target_for_voter(const struct cluster_spec *given, uint64_t place)
-{
-    if (needs_names_of_voters(given))
-        return quoted_voter(given, place);
-    return place == 1 ? "\"leader\"" : "\"follower\"";
+    plan->description = "all processes are killed at once, and started again";
+    plan_fault(plan, lasting(DO_TO("crash", "all"), STANDARD_RESTART_NS, FAULT_STOPS));
+    plan_length(plan, STANDARD_RESTART_NS);
 }
 
 void plan_crash_of_voters(struct fault_plan *plan, uint64_t count)
 {
-    struct strs nodes = {0};
-    for (uint64_t place = 1; place <= count; place++)
-        strs_add(&nodes, target_for_voter(plan->given, place));
-    begin_fault_of_voters(plan);
-    plan_begin_standard_entry(plan);
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": [%s]", strs_join(nodes, ", "));
-    finish_fault_plan(plan, FAULT_STOPS);
+    plan_outage(plan, str(DO("crash") "[%s]", strs_join(choose_voters(plan, count), ", ")));
 }
 
 bool voters_fail_together(const struct cluster_spec *given)
@@ -261,8 +280,9 @@ bool voters_fail_together(const struct cluster_spec *given)
 void plan_voters_together(struct fault_plan *plan)
 {
     uint64_t count = max_u64(min_u64(plan->given->voters_together, plan->given->nodes), 1);
-    text_add(&plan->description, "%s go down together, including the leader",
-             short_counted(count, count > count_spec_voters(plan->given) ? "node" : "voter").text);
+    plan->description =
+        str("%s go down together, including the leader",
+            str_counted(count, count > count_spec_voters(plan->given) ? "node" : "voter"));
     plan_crash_of_voters(plan, count);
 }
 
@@ -271,34 +291,18 @@ bool pods_lose_disks(const struct cluster_spec *given)
     return given->voters_lose_disks || given->brokers_lose_disks;
 }
 
-void plan_deleted_pods(struct fault_plan *plan, const char *nodes)
+void plan_deleted_pods(struct fault_plan *plan)
 {
-    begin_fault_plan(plan);
-    text_add(&plan->description, "the pods that have no persistent disk are all deleted");
-    text_add(&plan->keys, "\"do\": \"destroy\", \"node\": %s}", nodes);
-    plan_end_timeline(plan, 0);
-}
-
-/* Works out the timeline, duration and seeds of one standard fault on this cluster. If the cluster
- * has measured leader changes, plans a long run without faults instead. */
-struct fault_plan plan_standard_fault(const struct cluster_spec *given,
-                                      const struct cluster_fault *row)
-{
-    struct fault_plan plan = {given, row, timing_of_cluster(given),
-                              .seeds =
-                                  row->fault->quiet ? SEEDS_WITHOUT_FAILOVER : SEEDS_WITH_FAILOVER};
-    plan.warm_ns = max_u64(WARM_UP_NS, plan.timing.elected_ns);
-    if (given->changes.count)
-        plan_long_run(&plan);
-    else
-        row->fault->plan(&plan);
-    if (row->loses_quorum) /* no limit could be met */
-        plan.limits = (struct suggested_limits){0};
-    return plan;
-}
-
-void fault_plan_close(struct fault_plan *plan)
-{
-    text_close(&plan->description);
-    text_close(&plan->keys);
+    const struct cluster_spec *given = plan->given;
+    struct strs nodes = {0};
+    for (uint64_t id = 1; id <= max_u64(given->brokers, given->nodes); id++) {
+        if (given->brokers_lose_disks && id <= given->brokers)
+            strs_add(&nodes, quoted_node(given, SPEC_BROKERS, id));
+        if (given->voters_lose_disks && id <= given->nodes)
+            strs_add_once(&nodes, quoted_node(given, SPEC_VOTERS, id));
+    }
+    plan->description = "the pods that have no persistent disk are all deleted";
+    plan_fault(plan, given->brokers ? str(DO("destroy") "[%s]", strs_join(nodes, ", "))
+                                    : DO_TO("destroy", "all"));
+    plan_length(plan, 0);
 }

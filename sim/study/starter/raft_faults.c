@@ -1,57 +1,43 @@
 /* Plans the standard faults of a Raft cluster. */
 #include <inttypes.h>
 
-#include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 #include "sim/study/starter/client.h"
 #include "sim/study/starter/parts.h"
 
-/* The client writes at this interval, unless metrics say how often the real log was synced. */
-#define WRITE_INTERVAL_NS (100 * NS_PER_MS)
 /* The harm not-survived needs over 2 s without a quorum, so a shorter crash would hide it. */
 #define CRASH_MIN_NS (3 * NS_PER_S)
-
-static void add_client(struct fault_plan *plan, uint64_t every_ns, uint64_t from_ns)
-{
-    text_add(&plan->keys, "  \"clients\": [");
-    append_client_json(&plan->keys, plan->given, every_ns, from_ns);
-    text_add(&plan->keys, "],\n");
-}
 
 /* Plans the first scenario of a system. The old leader returns soon after the failover, which keeps
  * sweeps quick. The crash waits for a leader, in case the user tries much longer timeouts. */
 static void plan_brief_crash(struct fault_plan *plan)
 {
     uint64_t for_ns = max_u64(plan->timing.failover_ns, CRASH_MIN_NS);
-    text_add(&plan->description, "the leader crashes at a random instant");
-    add_client(plan, WRITE_INTERVAL_NS, 0);
-    text_add(&plan->keys, "  \"timeline\": [\n");
-    plan_begin_timeline_entry(&plan->keys, plan->timing.elected_ns, plan->timing.phase_ns);
-    text_add(&plan->keys,
-             "\"wait_for_leader\": true,\n"
-             "     \"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"}\n  ],\n",
-             duration_write(for_ns).text);
+    plan->clients_from_ns = 0;
+    plan_step_between(plan, plan->timing.elected_ns, plan->timing.phase_ns,
+                      str("\"wait_for_leader\": true,\n     " DO_TO("crash", "leader") ", %s",
+                          time_key("for", for_ns)));
     plan->limits = (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
     plan->end_ns = round_up_to_plain_time(plan->timing.elected_ns + 2 * for_ns);
 }
 
-const struct fault_definition raft_brief_crash = {"crash", .plan = plan_brief_crash};
+const struct fault_definition raft_brief_crash = {
+    "crash", .description = "the leader crashes at a random instant", .plan = plan_brief_crash};
 
-/* ---- one fault ---- */
-
-void add_client_and_begin_timeline(struct fault_plan *plan)
-{
-    add_client(plan, WRITE_INTERVAL_NS, plan->warm_ns);
-    text_add(&plan->keys, "  \"timeline\": [\n");
-}
+/* ---- suggested limits; a fault that no timeout need detect has none ---- */
 
 /* Suggests limits for a failover in which a client's request gets no reply, `timeouts` times in a
  * row. */
-static void suggest_limits(struct fault_plan *plan, uint64_t timeouts)
+static void limit_timeouts(struct fault_plan *plan, uint64_t timeouts)
 {
     uint64_t failover_ns = plan->timing.failover_ns;
     plan->limits = (struct suggested_limits){
         failover_ns, failover_ns + timeouts * client_deadline_ns(plan->given)};
+}
+
+static void limit_failover(struct fault_plan *plan)
+{
+    limit_timeouts(plan, 1);
 }
 
 /* Without pre-vote, a node that was cut off returns with a higher term and a stale log. It deposes
@@ -65,63 +51,13 @@ static void allow_for_returning_node(struct fault_plan *plan)
     plan->churns = !has_pre_vote_by_default(plan->given);
 }
 
-static void plan_crash(struct fault_plan *plan)
+static void limit_failover_and_return(struct fault_plan *plan)
 {
-    plan_fault(plan, FAULT_STOPS, "the leader crashes", "\"do\": \"crash\", \"node\": \"leader\"");
-    suggest_limits(plan, 1);
-}
-
-static void plan_power_loss(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_STOPS, "the leader loses power, which resets no connection",
-               "\"do\": \"crash\", \"node\": \"leader\", \"power\": true");
-    suggest_limits(plan, 1);
+    limit_failover(plan);
     allow_for_returning_node(plan);
 }
 
-static void plan_pause(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_STOPS, "the leader's process freezes, and then resumes",
-               "\"do\": \"pause\", \"node\": \"leader\"");
-    suggest_limits(plan, 1);
-}
-
-static void plan_network_partition(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_STOPS, "the leader is cut off from all other nodes",
-               "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
-    suggest_limits(plan, 1);
-    allow_for_returning_node(plan);
-}
-
-static void plan_follower_rejoin(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_STOPS, "a follower is cut off from all other nodes, and then returns",
-               "\"do\": \"isolate\", \"node\": \"follower\"");
-    suggest_limits(plan, 1);
-    allow_for_returning_node(plan);
-}
-
-static void plan_packet_loss(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_SLOWS, "all links lose 5 % of their packets",
-               "\"do\": \"loss\", \"probability\": 0.05");
-    suggest_limits(plan, 1);
-}
-
-uint64_t first_possible_leader(const struct cluster_spec *given, uint64_t zone)
-{
-    uint64_t first = 0;
-    for (uint64_t id = 1; id <= given->nodes; id++) {
-        if (zone_of_node(given, SPEC_VOTERS, id) != zone)
-            continue;
-        if (id > VOTER_ROLES_MAX || given->roles.of[id - 1] == VOTER_PLAIN)
-            return id;
-        first = first ? first : id;
-    }
-    must(first > 0);
-    return first;
-}
+/* ---- faults with a timeline of their own ---- */
 
 /* Plans a power loss in one zone. If the fault names a zone, that zone fails. Otherwise, a zone
  * with at least half of the voters fails, so that every run shows the loss of the quorum. If there
@@ -129,64 +65,24 @@ uint64_t first_possible_leader(const struct cluster_spec *given, uint64_t zone)
 static void plan_zone_failure(struct fault_plan *plan)
 {
     const struct cluster_spec *given = plan->given;
-    bool named = plan->row->fault->per_zone || plan->row->loses_quorum;
-    const char *zone = named ? given->zones.names[plan->row->instance] : "leader";
-    text_add(&plan->description, named ? "zone %s loses power" : "the %s's zone loses power", zone);
-    add_client_and_begin_timeline(plan);
-    if (plan->row->fault->per_zone) /* the worst case is that the zone holds the leader */
-        text_add(&plan->keys,
-                 "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64
-                 "\", \"optional\": true},\n",
-                 duration_write(3 * given->zones.longest_ns).text,
-                 first_possible_leader(given, plan->row->instance));
-    plan_begin_standard_entry(plan);
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    finish_fault_plan(plan, FAULT_STOPS);
+    const struct cluster_fault *row = plan->row;
+    bool named = row->fault->per_zone || row->loses_quorum;
+    uint64_t leader = row->fault->per_zone ? first_possible_leader(given, row->instance) : 0;
+    plan->description = named ? str("zone %s loses power", given->zones.names[row->instance])
+                              : "the leader's zone loses power";
+    if (leader) /* the worst case is that the zone holds the leader */
+        start_with_leader(plan, leader);
+    plan_outage(plan, str(DO("crash") "%s" POWER_LOSS, named ? the_zone(plan) : "\"zone:leader\""));
     /* A client may time out once at each node of the failed zone. */
-    suggest_limits(plan, count_voters_in_zone(given, zone_with_most_voters(given)));
+    limit_timeouts(plan, count_voters_in_zone(given, zone_with_most_voters(given)));
     allow_for_returning_node(plan);
 }
-
-/* ---- faults that no timeout need detect, so that no limit can be suggested ---- */
-
-static void plan_one_way_cut(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_STOPS, "the leader can send, but receives nothing from the other nodes",
-               "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true");
-    allow_for_returning_node(plan);
-}
-
-static void plan_slow_disk(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_SLOWS, "each sync of the leader takes " STANDARD_SLOW_SYNC_MS " ms",
-               "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"" STANDARD_SLOW_SYNC_MS
-               "ms\"");
-}
-
-static void plan_hung_disk(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_STOPS, "the leader's disk writes hang",
-               "\"do\": \"disk-stall\", \"node\": \"leader\"");
-}
-
-static void plan_follower_hung_disk(struct fault_plan *plan)
-{
-    plan_fault(plan, FAULT_STOPS, "a follower's disk writes hang",
-               "\"do\": \"disk-stall\", \"node\": \"follower\"");
-}
-
-/* ---- restarts and maintenance ---- */
 
 static void plan_rolling_restart(struct fault_plan *plan)
 {
     /* Leave time for five nodes, so that the scenario suits a study of the usual sizes. */
-    plan_restarts_in_turn(plan, max_u64(plan->given->nodes, 5), plan->row->loses_quorum);
-    suggest_limits(plan, 1);
-}
-
-static void plan_lost_disks(struct fault_plan *plan)
-{
-    plan_deleted_pods(plan, "\"all\"");
+    plan_restarts_in_turn(plan, max_u64(count_all_nodes(plan->given), 5), plan->row->loses_quorum);
+    limit_failover(plan);
 }
 
 /* Plans the replacement of a dead follower. The new member gets a new id, because reusing the
@@ -194,17 +90,13 @@ static void plan_lost_disks(struct fault_plan *plan)
  * remove a dead member themselves. */
 static void plan_member_replacement(struct fault_plan *plan)
 {
-    text_add(&plan->description, "a follower fails for good; it is removed, and a new node joins");
-    begin_fault_plan(plan);
-    text_add(&plan->keys,
-             "\"do\": \"crash\", \"node\": \"follower\", \"power\": true, \"id\": \"lost\"},\n"
-             "    {\"at\": \"%s\", \"do\": \"remove-node\", \"node\": \"same-as:lost\", "
-             "\"optional\": true},\n"
-             "    {\"at\": \"%s\", \"do\": \"add-node\", \"node\": \"n%" PRIu64 "\"}",
-             duration_write(plan->warm_ns + STEP_NS).text,
-             duration_write(plan->warm_ns + 2 * STEP_NS).text, plan->given->nodes + 1);
-    plan_end_timeline(plan, 2 * STEP_NS);
-    suggest_limits(plan, 1);
+    plan_fault(plan, str(DO("crash") "%s" POWER_LOSS ", \"id\": \"lost\"", a_follower(plan)));
+    plan_step(plan, plan->warm_ns + STEP_NS, DO_TO("remove-node", "same-as:lost") OPTIONAL);
+    plan_step(
+        plan, plan->warm_ns + 2 * STEP_NS,
+        str(DO("add-node") "%s", quoted_node(plan->given, SPEC_VOTERS, plan->given->nodes + 1)));
+    plan_length(plan, 2 * STEP_NS);
+    limit_failover(plan);
     plan->has_spare = true;
 }
 
@@ -220,33 +112,51 @@ static const char *skip_reason_for_replacement(const struct cluster_spec *given)
 /* ---- the table ---- */
 
 const struct fault_definition raft_faults[] = {
-    {"crash", "leader crashes", plan_crash, .stops = STOPS_VOTER},
-    {"power", "leader loses power", plan_power_loss, .stops = STOPS_VOTER},
-    {"pause", "leader pauses", plan_pause, .stops = STOPS_VOTER},
-    {"partition", "leader is cut off", plan_network_partition, skip_reason_if_single_node,
+    {"crash", "leader crashes", "the leader crashes", .action = {DO_TO("crash", "leader")},
+     limit_failover, .stops = STOPS_VOTER},
+    {"power", "leader loses power", "the leader loses power, which resets no connection",
+     .action = {DO_TO("crash", "leader") POWER_LOSS}, limit_failover_and_return,
      .stops = STOPS_VOTER},
-    {"one-way", "leader cut off one way", plan_one_way_cut, skip_reason_if_single_node,
-     .stops = STOPS_VOTER},
-    {"rejoin", "follower is cut off", plan_follower_rejoin, skip_reason_if_single_node,
+    {"pause", "leader pauses", "the leader's process freezes, and then resumes",
+     .action = {DO_TO("pause", "leader")}, limit_failover, .stops = STOPS_VOTER},
+    {"partition", "leader is cut off", "the leader is cut off from all other nodes",
+     .action = {"\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]"},
+     limit_failover_and_return, skip_reason_if_single_node, .stops = STOPS_VOTER},
+    {"one-way", "leader cut off one way",
+     "the leader can send, but receives nothing from the other nodes",
+     .action =
+         {"\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true"},
+     allow_for_returning_node, skip_reason_if_single_node, .stops = STOPS_VOTER},
+    {"rejoin", "follower is cut off",
+     "a follower is cut off from all other nodes, and then returns",
+     .action = {DO("isolate"), a_follower}, limit_failover_and_return, skip_reason_if_single_node,
      .stops = STOPS_VOTER, .quiet = true},
-    {"loss", "5 % packet loss", plan_packet_loss, skip_reason_if_single_node, .quiet = true},
-    {"slow-disk", "leader's disk is slow", plan_slow_disk, .quiet = true},
-    {"hung-disk", "leader's disk hangs", plan_hung_disk, .stops = STOPS_VOTER},
-    {"follower-hung-disk", "follower's disk hangs", plan_follower_hung_disk,
-     skip_reason_if_single_node, .stops = STOPS_VOTER, .quiet = true},
+    {"loss", "5 % packet loss", "all links lose 5 % of their packets",
+     .action = {PACKET_LOSS, .force = FAULT_SLOWS}, limit_failover, skip_reason_if_single_node,
+     .quiet = true},
+    {"slow-disk", "leader's disk is slow",
+     "each sync of the leader takes " STANDARD_SLOW_SYNC_MS " ms",
+     .action = {SLOW_SYNCS, .force = FAULT_SLOWS}, .quiet = true},
+    {"hung-disk", "leader's disk hangs", "the leader's disk writes hang",
+     .action = {DO_TO("disk-stall", "leader")}, .stops = STOPS_VOTER},
+    {"follower-hung-disk", "follower's disk hangs", "a follower's disk writes hang",
+     .action = {DO("disk-stall"), a_follower}, .why_not = skip_reason_if_single_node,
+     .stops = STOPS_VOTER, .quiet = true},
     {"zone", .plan = plan_zone_failure, .stops = STOPS_ZONE},
-    {"zone", "fails", plan_zone_failure, .per_zone = true, .stops = STOPS_ZONE},
-    {"rolling-restart", "rolling restart", plan_rolling_restart, .stops = STOPS_VOTER},
-    {"replace", "a member is replaced", plan_member_replacement, skip_reason_for_replacement,
-     .stops = STOPS_VOTER, .quiet = true},
-    {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
+    {"zone", "fails", .plan = plan_zone_failure, .per_zone = true, .stops = STOPS_ZONE},
+    {"rolling-restart", "rolling restart", .plan = plan_rolling_restart, .stops = STOPS_VOTER},
+    {"replace", "a member is replaced",
+     "a follower fails for good; it is removed, and a new node joins",
+     .plan = plan_member_replacement, skip_reason_for_replacement, .stops = STOPS_VOTER,
+     .quiet = true},
+    {"full-restart", "all nodes restart", .plan = plan_full_restart, .stops = STOPS_ALL,
      .exceeds_redundancy = true, .quiet = true},
-    {"together", "voters fail together", plan_voters_together,
+    {"together", "voters fail together", .plan = plan_voters_together,
      .is_called_for = voters_fail_together, .called_for_by = SPEC_TOGETHER, .variant_of = "crash",
      .stops = STOPS_TOGETHER},
-    {"lost-disks", "pods lose their disks", plan_lost_disks, .is_called_for = pods_lose_disks,
-     .called_for_by = SPEC_STORAGE, .variant_of = "full-restart", .stops = STOPS_ALL,
-     .quiet = true},
+    {"lost-disks", "pods lose their disks", .plan = plan_deleted_pods,
+     .is_called_for = pods_lose_disks, .called_for_by = SPEC_STORAGE, .variant_of = "full-restart",
+     .stops = STOPS_ALL, .quiet = true},
     {0},
 };
 
@@ -290,13 +200,10 @@ void plan_long_run(struct fault_plan *plan)
 {
     const struct leader_changes *changes = &plan->given->changes;
     struct long_run run = choose_long_run_size(plan->given, &plan->timing);
-    text_add(&plan->description,
-             "no faults: do the measured disks and network cause the leader changes?");
-    add_client(plan, run.every_ns, 0);
-    text_add(&plan->keys, "  \"measured\": {\"leader_changes\": %" PRIu64, changes->count);
-    if (changes->over_ns)
-        text_add(&plan->keys, ", \"over\": \"%s\"", duration_write(changes->over_ns).text);
-    text_add(&plan->keys, "},\n");
+    plan->description = "no faults: do the measured disks and network cause the leader changes?";
+    plan->clients = STRS(str("{%s}", raft_client_keys(plan->given, run.every_ns, 0)));
+    plan->measured = str("{\"leader_changes\": %" PRIu64 "%s}", changes->count,
+                         IF(changes->over_ns, ", %s", time_key("over", changes->over_ns)));
     plan->end_ns = run.end_ns;
     plan->seeds = run.seeds;
 }

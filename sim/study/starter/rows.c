@@ -45,7 +45,9 @@ static void name_fault(const struct cluster_spec *given, struct cluster_fault *r
         title = JOIN(", ", str("RF %" PRIu64 ", ISR %" PRIu64, replicas, min_isr), mark, title);
     } else if (fault->per_zone) {
         instance = given->zones.count ? given->zones.names[row->instance] : "";
-        title = *instance ? str("zone %s %s", instance, title) : str("a zone %s", title);
+        title = *instance ? str("%s %s %s", fault->kind == FAULT_OF_SITE ? "site" : "zone",
+                                instance, title)
+                          : str("a zone %s", title);
     }
     snprintf(row->name, sizeof row->name, "%s", JOIN(":", fault->name, instance));
     snprintf(row->title, sizeof row->title, "%s", title);
@@ -90,21 +92,34 @@ bool fault_takes_objective(const struct cluster_fault *row, const char *objectiv
 static uint64_t count_instances(const struct cluster_spec *given,
                                 const struct fault_definition *fault)
 {
-    if (fault->per_zone)
-        return max_u64(given->zones.count, 1);
+    if (fault->per_zone) /* without zones, one standard row says that it needs them */
+        return max_u64(given->zones.count, fault->kind == FAULT_STANDARD);
     if (fault->per_topic)
         return given->topic_count;
     return !fault->is_called_for || fault->is_called_for(given);
 }
 
-/* Fills `rows` with the faults for this cluster, and returns their number. `untitled_too` includes
- * the faults that only `raftsim new` offers. */
-static size_t list_cluster_faults(const struct cluster_spec *given, bool untitled_too,
-                                  struct cluster_fault *rows)
+/* Returns the row that stands for the zones or topics which are too many to be tested. */
+static struct cluster_fault describe_surplus(const struct cluster_spec *given, bool of_zones)
+{
+    static const struct fault_definition zones = {"other-zones", .title = "other zones fail"},
+                                         topics = {"other-topics", .title = "other topics"};
+    struct cluster_fault row = describe_fault_for_cluster(given, of_zones ? &zones : &topics, 0);
+    row.why_not = of_zones ? str("only the first %d zones are tested", ZONES_MAX)
+                           : str("only the first %d kinds of topics are tested", SHAPE_TOPICS_MAX);
+    return row;
+}
+
+static const struct fault_definition *standard_table(const struct cluster_spec *given)
+{
+    return given->brokers ? kafka_faults : raft_faults;
+}
+
+size_t list_faults_of_table(const struct cluster_spec *given, const struct fault_definition *table,
+                            bool untitled_too, struct cluster_fault *rows)
 {
     size_t count = 0;
-    for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
-         fault->name; fault++) {
+    for (const struct fault_definition *fault = table; fault->name; fault++) {
         uint64_t instances = fault->title || untitled_too ? count_instances(given, fault) : 0;
         for (uint64_t i = 0; i < instances; i++) {
             if (fault->per_zone && given->zones.count && zone_is_empty(given, i))
@@ -122,13 +137,17 @@ static size_t list_cluster_faults(const struct cluster_spec *given, bool untitle
 size_t list_standard_faults(const struct cluster_spec *given,
                             struct cluster_fault rows[CLUSTER_FAULTS_MAX])
 {
-    return list_cluster_faults(given, false, rows);
+    size_t count = list_faults_of_table(given, standard_table(given), false, rows);
+    if (list_all_zones(given).count > given->zones.count)
+        rows[count++] = describe_surplus(given, true);
+    if (given->has_more_topics)
+        rows[count++] = describe_surplus(given, false);
+    return count;
 }
 
 void add_names_of_variants(const struct cluster_spec *given, struct paths *names)
 {
-    for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
-         fault->name; fault++)
+    for (const struct fault_definition *fault = standard_table(given); fault->name; fault++)
         if (fault->variant_of && !count_instances(given, fault))
             paths_add(names, fault->name);
 }
@@ -143,7 +162,7 @@ bool find_standard_fault(const struct cluster_spec *given, const char *name,
     }
     struct cluster_fault rows[2 * CLUSTER_FAULTS_MAX];
     struct suggestion nearest = {.word = name};
-    size_t count = list_cluster_faults(given, true, rows);
+    size_t count = list_faults_of_table(given, standard_table(given), true, rows);
     count += list_design_faults(given, rows + count);
     for (size_t i = 0; i < count; i++) {
         *row = rows[i];

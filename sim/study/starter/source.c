@@ -1,7 +1,7 @@
 /* Separates a scenario's cluster from its own story: faults, checks, schedules and spare nodes. */
 #include <string.h>
 
-#include "sim/scenario/groups.h"
+#include "sim/scenario/key_roles.h"
 #include "sim/scenario/read.h"
 #include "sim/scenario/settings.h"
 #include "sim/study/starter/described.h"
@@ -118,9 +118,7 @@ static cJSON *parse_cluster_and_load(const char *text)
     bool parsed = json_open(&tree, "", text, strlen(text), &(struct error){0});
     cJSON *root = parsed ? cJSON_Duplicate(tree.root, true) : NULL;
     json_close(&tree);
-    for (const struct field *field = scenario_fields; field->name; field++)
-        if (!(field->role & (KEY_CLUSTER | KEY_LOAD)))
-            remove_keys(root, STRS(field->name));
+    remove_keys_with_role(root, ~(uint32_t)(KEY_CLUSTER | KEY_LOAD));
     return root;
 }
 
@@ -149,15 +147,17 @@ struct cluster_changes split_cluster_changes(const struct settings *changes)
                                     {(uint32_t)of_faults.count, of_faults.items}};
 }
 
-static cJSON *options_of_offsets_topic(const cJSON *root, const struct scenario *scenario)
+struct strs list_changed_hardware(const struct cluster_spec *a, const struct cluster_spec *b)
 {
-    if (!scenario->offsets)
-        return NULL;
-    int position = (int)(scenario->offsets - scenario->topics);
-    cJSON *topic = cJSON_Duplicate(cJSON_GetArrayItem(json_member(root, "topics"), position), true);
-    remove_keys(topic, STRS("name", "partitions", "replication_factor", "min_insync_replicas"));
-    cJSON_AddRawToObject(topic, "min_insync_replicas", str("%u", scenario->offsets->min_insync));
-    return topic;
+    const struct strs hardware = HARDWARE_KEYS;
+    struct strs changed = {0};
+    for (size_t i = 0; a->source && b->source && i < hardware.count; i++) {
+        const cJSON *old = json_member(a->source->keys, hardware.items[i]),
+                    *now = json_member(b->source->keys, hardware.items[i]);
+        if ((old || now) && !cJSON_Compare(old, now, true))
+            strs_add(&changed, hardware.items[i]);
+    }
+    return changed;
 }
 
 static const char *list_carried_keys(const cJSON *keys)
@@ -192,18 +192,27 @@ void spec_source_read(struct spec_source *source, const struct scenario *scenari
         remove_node(root, scenario->nodes[id].name);
         strs_add(&spares, scenario->nodes[id].name);
     }
-    for (uint32_t zone = 0; zone < scenario->zone_count; zone++)
+    for (uint32_t zone = 0; zone < scenario->zone_count; zone++) {
+        strs_add(&source->zones, str("%s", scenario->zones[zone].name));
         if (!holds_other_node(&scenario->zones[zone], unused))
             remove_node(root, str("zone:%s", scenario->zones[zone].name));
+    }
     bool had_starts = remove_starts(cluster);
     keep_distinct_clients(json_member(root, "clients"));
     remove_keys(cluster, STRS("nodes", "zones", "voters", "controllers", "learners", "never_lead",
                               "arbiters", "delayed", "brokers"));
-    source->offsets = options_of_offsets_topic(root, scenario);
+    if (scenario->offsets) {
+        source->offsets = cJSON_GetArrayItem(json_member(root, "topics"),
+                                             (int)(scenario->offsets - scenario->topics));
+        source->offsets_min_isr = scenario->offsets->min_insync;
+    }
     source->file = str("%s", scenario->file);
     source->name = str("%s", scenario->given_name);
     source->disk = describe_disk(scenario);
     source->carried = list_carried_keys(root);
+    /* The faults are meant for a running cluster, and a slow start could outlast the warm-up. */
+    if (json_member(cluster, "startup"))
+        json_put(cluster, "warm_start", cJSON_CreateTrue());
     struct strs omitted = STRS("faults", "checks");
     strs_add(&omitted, IF(scenario->objectives.count, "objectives (use --objective)"));
     strs_add(&omitted, IF(scenario->client_count, "clients' rates"));

@@ -1,6 +1,6 @@
-/* Generates a scenario for each standard fault. The user describes the cluster with command-line
- * options and a settings file. `raftsim new` prints one of these scenarios; `test --preset` and
- * `compare --preset` run all of them. */
+/* A standard fault is a timeline that is added to a cluster's scenario, with clients and a
+ * duration. The cluster comes from the user's scenario (described.h), or from flags and settings
+ * files. `raftsim new` prints one of these scenarios; `test` and `compare` run all of them. */
 #ifndef SIM_STUDY_STARTER_STARTER_H
 #define SIM_STUDY_STARTER_STARTER_H
 
@@ -32,6 +32,7 @@ enum spec_property {
     SPEC_VERSION, /* this and the next are listed only with --settings */
     SPEC_ACKS,
     SPEC_ROLES, /* listed only if a voter has one, and so must follow all that are always listed */
+    SPEC_LEARNERS,    /* likewise */
     SPEC_FIRST_START, /* only list_tested_properties lists this and the next two */
     SPEC_ROLL,
     SPEC_RESTART_AFTER,
@@ -72,6 +73,13 @@ struct cluster_spec {
     uint64_t nodes, brokers;          /* brokers: 0 if the cluster has no topics */
     bool combined;                    /* the first brokers are also the controllers */
     struct voter_roles roles;         /* of the first `nodes` */
+    /* Only a scenario can give these. Read the next two through count_spec_voters and
+     * count_combined_nodes. */
+    uint64_t voters;   /* 0 if "target_voters" decides how many of `nodes` vote */
+    uint64_t mixed;    /* the combined nodes, if some brokers and some controllers are separate */
+    uint64_t learners; /* the members that are neither among `nodes` nor brokers */
+    bool has_listed_zones; /* `source` gives the zone of each node */
+    bool has_more_topics;  /* than `topics` has room for */
     uint64_t replicas, min_isr, offsets_replicas;
     struct spec_topic topics[SHAPE_TOPICS_MAX];
     uint32_t topic_count;
@@ -138,6 +146,12 @@ struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
 #define EXAMPLE_TOPIC "orders"
 /* Returns the kind of topics that includes the one of this name, or NULL. */
 const struct spec_topic *find_declared_topic(const struct cluster_spec *given, const char *name);
+/* Adds topics to the kind that has the same values, or as a new kind. Returns NULL if there is no
+ * room for that. */
+struct spec_topic *add_to_kind_of_topics(struct cluster_spec *spec, const struct spec_topic *topic);
+/* Takes the version that the object "raft" of a scenario states. */
+void take_server_version(struct cluster_spec *spec, const cJSON *raft);
+uint64_t count_combined_nodes(const struct cluster_spec *given);
 /* A node that is both a broker and a controller counts once. */
 uint64_t count_all_nodes(const struct cluster_spec *given);
 /* Returns the name of the elector: the preset's, unless a scenario has chosen another. */
@@ -177,10 +191,11 @@ bool is_in_table_of_facts(const struct cluster_spec *given, enum spec_property p
 const char *describe_unknown_facts(const struct cluster_spec *given,
                                    const struct cluster_spec *except);
 
-/* ---- the zone of each node (placement.c) ---- */
+/* ---- the name and zone of each node (placement.c) ---- */
 
-/* `group` is SPEC_VOTERS, which includes stand-bys, or SPEC_BROKERS. Ids count from 1 in each
- * group, and zones from 0. The zones take one node each in turn, until they have their counts. */
+/* `group` is SPEC_VOTERS, which includes stand-bys, SPEC_BROKERS or SPEC_LEARNERS. Ids count from 1
+ * in each group, and zones from 0. The zones take one node each in turn, until they have their
+ * counts. A scenario's node may be in none of the spec's zones: the result is then above them. */
 uint64_t zone_of_node(const struct cluster_spec *given, enum spec_property group, uint64_t id);
 const char *name_of_node(const struct cluster_spec *given, enum spec_property group, uint64_t id);
 uint64_t count_in_zone(const struct cluster_spec *given, enum spec_property group, uint64_t zone);
@@ -190,7 +205,7 @@ uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
 bool zone_is_empty(const struct cluster_spec *given, uint64_t zone);
 uint64_t zone_with_most_voters(const struct cluster_spec *given);
 bool has_counts_per_zone(const struct cluster_spec *given);
-/* Returns the group's count in every zone, such as "2+2+0", or its size if there are no zones. */
+/* Returns the group's count in every zone, such as "2+2+0". The nodes outside them come last. */
 const char *describe_counts_per_zone(const struct cluster_spec *given, enum spec_property group);
 /* Limits the shortest and the longest round trip to the zones that hold nodes. */
 void measure_zones_in_use(struct cluster_spec *given);

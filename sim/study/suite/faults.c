@@ -25,8 +25,8 @@ static bool describe_sides(struct cluster_change *change, const struct suite *su
     struct described_cluster *saved = &change->sides[0], *now = &change->sides[1];
     const char *file = one->scenario.file;
     struct error error;
-    bool ok = describe_cluster(now, one->gated, one->gated->deployed_shape, &error) &&
-              describe_saved_cluster(saved, one->saved_cluster, file, &error) &&
+    describe_cluster(now, one->gated, one->gated->deployed_shape);
+    bool ok = describe_saved_cluster(saved, one->saved_cluster, file, &error) &&
               (!saved->spec.brokers == !now->spec.brokers ||
                refuse(&error, "only one of the two clusters has brokers"));
     if (!ok) {
@@ -146,14 +146,16 @@ static void compare_sides_under_faults(struct cluster_change *change, const stru
     free(all);
 }
 
+/* A comparison that could not be made is undecided. */
 static void add_failure(struct suite_case *one)
 {
     const struct fault_comparison *all = one->cluster_change->comparison;
-    struct suite_failure *failure =
-        suite_add_failure(one, all->crashed ? SUITE_FAULT : SUITE_WORSE, SUITE_OF_FAULTS,
-                          all->leading ? all->leading->b->fault.name : STANDARD_FAULTS_NAME);
+    const struct compared_fault *leading = all ? all->leading : NULL;
+    enum suite_kind kind = !all ? SUITE_UNDECIDED : all->crashed ? SUITE_FAULT : SUITE_WORSE;
+    struct suite_failure *failure = suite_add_failure(
+        one, kind, SUITE_OF_FAULTS, leading ? leading->b->fault.name : STANDARD_FAULTS_NAME);
     failure->reason = copy_text(cluster_change_text(one->cluster_change));
-    failure->subject = fault_result_subject(all->leading);
+    failure->subject = fault_result_subject(leading);
     failure->detail = cluster_change_detail(one);
 }
 
@@ -190,6 +192,8 @@ void suite_faults_run(struct suite *suite, uint32_t workers)
             compare_sides_under_faults(change, suite, workers);
     for (struct suite_case *one = suite->cases; one < end; one++) {
         const struct cluster_change *change = one->cluster_change;
+        if (suite_case_has_open_cluster(one) && !change->comparison && !interrupt_signal())
+            add_failure(one);
         if (!change || !change->comparison)
             continue;
         report_exercised_settings(one);
