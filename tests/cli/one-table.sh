@@ -43,6 +43,13 @@ plan stuck '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "raft
   "disk": {"fsync": "2.5s"}, "expected_harms": ["no-leader", "term-churn"], "sweep": {"seeds": "1..3"}}'
 expect "a scenario may expect its harms" 0 "$program" test "$folder/stuck.json" --format json
 holds "  and then has no warning" json_has '.judgement.word == "PASS" and .light == "green"'
+"$program" baseline save "$folder/stuck.json" >"$folder/out"
+expect "  and passes its baseline" 0 "$program" baseline check "$folder/stuck.json"
+holds "  without one too" judged PASS identical
+if beyond_sample; then
+    expect "a cluster that never works passes with another timeout" 0 "$program" test "$folder/stuck.json" --set election_tick=12
+    tells "  and the warning says why no fault tested that" "both stay down under the standard faults"
+fi
 
 printf '%s\n' process.roles=controller controller.quorum.voters=1@k1:9093,2@k2:9093,3@k3:9093 default.replication.factor=3 \
     min.insync.replicas=2 controller.quorum.{election.timeout.ms=60000,fetch.timeout.ms=180000} >"$folder/slow.properties"

@@ -348,10 +348,11 @@ static const struct {
      "survived 11 faults; 2 more were not tested. Leader pauses: not tested, because of a cause.",
      "Not tested leader pauses, 5 % packet loss: of a cause Not tested a zone"},
     {{{"full-restart", STANDARD_SURVIVED, .trait = SEALED}}, KNOWN, 0, JUDGED_WARN,
-     "survived all 13 faults. All nodes restart: the settings have no seal, so it restarts "
-     "sealed.", "all nodes restart WARN"},
+     "survived 12 faults, and recovered from 1 fault beyond its redundancy. All nodes restart: the "
+     "settings have no seal, so it restarts sealed.", "all nodes restart WARN"},
     {{{"full-restart", STANDARD_SURVIVED, .trait = AS_EXPECTED}}, KNOWN, 0, JUDGED_PASS,
-     "survived all 13 faults.", "all nodes restart WARN"},
+     "survived 12 faults, and recovered from 1 fault beyond its redundancy.",
+     "all nodes restart WARN"},
     /* A doubt about the cluster ranks below a failure, and above a weakness. */
     {{{0}}, WARNS, 0, JUDGED_WARN,
      "survived all 13 faults. This may not be your cluster. A doubt.", COUNTS(0, 0, 1)},

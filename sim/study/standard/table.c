@@ -82,8 +82,8 @@ const char *describe_row_result(const struct standard *standard, const struct st
     const char *wait = time_words(figures.wait);
     return SENTENCES(
         row->reason,
-        IF(row->verdict == STANDARD_SURVIVED, "The cluster survived%s.",
-           IF(row->fault.exceeds_redundancy, ", after the outage that this fault must cause")),
+        IF(row->verdict == STANDARD_SURVIVED, "The cluster %s.",
+           row->fault.exceeds_redundancy && !is_plain_pass(row) ? "recovered from this fault, which exceeds its redundancy" : "survived"),
         shows_wait_after_repair(row) ? str("Clients were served again %s after the repair.", wait)
                                      : IF(figures.wait.known, "The longest wait was %s.", wait),
         IF(figures.failed_share.known && figures.failed_share.number > 0,
