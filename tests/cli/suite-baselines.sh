@@ -64,7 +64,7 @@ done
 plan expected "$(jq '.expected_harms = ["not-survived", "long-outage"]' "$rare")"
 "$program" baseline save "$folder/expected.json" --runs 30 >/dev/null
 check_exit_status "an expected harm on those seeds passes" 0 test "$folder/expected.json"
-holds "  and is named" judged WARN "as expected" "of 30 runs"
+holds "  and is named" judged PASS "as expected" "of 30 runs"
 
 plan fast '{"duration": "9s", "seed": 1, "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6", "election_ticks": 20}},
     "network": {"transport": "tcp", "latency": {"lognormal": ["0.8ms", 0.3]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},

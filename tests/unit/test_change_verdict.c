@@ -351,10 +351,6 @@ TEST(a_comparison_reports_what_moved_and_by_how_much)
                                  {c.simulated_days[1] * 86400, 400}};
     for (size_t i = 0; i < countof(figures); i++)
         ck_assert_msg(fabs(figures[i][0] - figures[i][1]) < .1, "%zu: %f", i, figures[i][0]);
-    ck_assert_str_eq(compare_worse_rates(&c),
-                     "Worse under B: an election takes more than one term in 10 of 40 episodes (0 "
-                     "under A). Worse under B: a working leader is replaced in 9 of 40 runs (0 "
-                     "under A).");
     compare_close(&c);
     made_runs_free(made);
 }

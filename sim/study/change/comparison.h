@@ -197,8 +197,6 @@ const char *compare_text(const struct comparison *comparison);
 /* Returns a sentence that names the first quantile with too few values to judge, if there is one.
  */
 const char *compare_unjudged_tail(const struct comparison *comparison);
-/* Returns a sentence for each rate that is significantly worse under B. */
-const char *compare_worse_rates(const struct comparison *comparison);
 
 /* What pages call the rate that has this name in JSON. */
 const char *rate_title(const char *name);

@@ -319,16 +319,6 @@ static const char *notes_text(const struct comparison *c)
            "No leader is lost under A or B, so these times refer to the first election."));
 }
 
-const char *compare_worse_rates(const struct comparison *c)
-{
-    struct strs sentences = {0};
-    for (int row = 0; row < RATES; row++)
-        if (row != RATE_BROKEN && c->rates[row].sure == RATING_WORSE &&
-            !repeats_another_rate(c, row))
-            strs_add(&sentences, str("Worse under B: %s.", rate_text(c, row)));
-    return strs_join(sentences, " ");
-}
-
 static const char *contrasted(const char *words, enum rating rating, const struct comparison *other)
 {
     return str(rating == RATING_MIXED ? "%s; but %s" : "%s. However, %s", words,

@@ -80,16 +80,18 @@ const char *describe_row_result(const struct standard *standard, const struct st
         return row->reason;
     const struct row_figures figures = figures_of_row(standard, row);
     const char *wait = time_words(figures.wait);
-    return SENTENCES(
-        row->reason,
-        IF(row->verdict == STANDARD_SURVIVED, "The cluster %s.",
-           row->fault.exceeds_redundancy && !is_plain_pass(row) ? "recovered from this fault, which exceeds its redundancy" : "survived"),
-        shows_wait_after_repair(row) ? str("Clients were served again %s after the repair.", wait)
-                                     : IF(figures.wait.known, "The longest wait was %s.", wait),
-        IF(figures.failed_share.known && figures.failed_share.number > 0,
-           "In the worst run, %s of the requests failed.",
-           failed_share_words(figures.failed_share)),
-        IF(row->fault.missing, "The settings have no %s.", row->fault.missing->name));
+    return SENTENCES(row->reason,
+                     IF(row->verdict == STANDARD_SURVIVED, "The cluster %s.",
+                        row->fault.exceeds_redundancy && !is_plain_pass(row)
+                            ? "recovered from this fault, which exceeds its redundancy"
+                            : "survived"),
+                     shows_wait_after_repair(row)
+                         ? str("Clients were served again %s after the repair.", wait)
+                         : IF(figures.wait.known, "The longest wait was %s.", wait),
+                     IF(figures.failed_share.known && figures.failed_share.number > 0,
+                        "In the worst run, %s of the requests failed.",
+                        failed_share_words(figures.failed_share)),
+                     IF(row->fault.missing, "The settings have no %s.", row->fault.missing->name));
 }
 
 struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *standard,

@@ -38,7 +38,11 @@ def check_time(shown, number, note):
 
 rows = [list(cells_of(row)) for row in table.split("<tr")[1:]]
 lines = [line for line in csv.DictReader((folder / "results.csv").open()) if line["word"]]
-for row, line in zip(rows, lines, strict=True):
+assert sum("under A" not in row[0][0] for row in rows) == sum(line.get("side") != "A" for line in lines)
+remaining = iter(lines)
+for row in rows:
+    # The page shows A's row only where it differs.
+    line = next(line for line in remaining if (line.get("side") == "A") == ("under A" in row[0][0]))
     (title, _), (verdict, page), (failover, _), (converge, _), _, (wait, wait_page), (failed, failed_page), (data, _) = row
     assert line["title"] in title and (line["word"], line["data"] or "-") == (verdict, data), (row, line)
     check_time(failover, line["failover_ms.p50"], line["failover_note"])
