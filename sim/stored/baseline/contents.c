@@ -20,6 +20,7 @@ void baseline_close(struct baseline *baseline)
     free(baseline->runs);
     cJSON_Delete(baseline->defaults);
     cJSON_Delete(baseline->guards);
+    cJSON_Delete(baseline->stability);
     *baseline = (struct baseline){0};
 }
 

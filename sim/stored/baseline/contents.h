@@ -29,6 +29,7 @@ struct baseline {
     bool lacks_samples;   /* that text names a file of samples, whose content then is unknown */
     cJSON *defaults;      /* see sim/stored/defaults.h */
     cJSON *guards;        /* see guards_to_record; NULL if the settings file is unknown */
+    cJSON *stability;     /* see stability_to_json; NULL if it was not recorded */
     uint64_t trace_hash;  /* of all runs */
     uint64_t first, last; /* seeds */
     char *gated[GATED_MAX];

@@ -102,6 +102,7 @@ bool baseline_file_write(const struct baseline *baseline, const char *path, stru
     cJSON *root = OBJECT(
         KEY("format", str(FORMAT_PREFIX "%d", FORMAT_TODAY)), KEY("raftsim", baseline->program),
         KEYS_OF(figures_to_json(baseline, FORMAT_TODAY)),
+        KEY("stability", cJSON_Duplicate(baseline->stability, true)),
         KEY("scenario", cJSON_Duplicate(scenario.root, true)),
         KEY("defaults", cJSON_Duplicate(baseline->defaults, true)),
         KEY("guards", cJSON_Duplicate(baseline->guards, true)),
@@ -209,6 +210,7 @@ static bool read_object(struct baseline *baseline, const struct baseline_source 
     if (invalid || !read_size(json_member(root, "size"), &size))
         return refuse_key(source, invalid ? invalid : "size", "is missing or invalid");
     baseline->defaults = cJSON_Duplicate(json_member(root, "defaults"), true);
+    baseline->stability = cJSON_Duplicate(json_member(root, "stability"), true);
     if (!read_values(baseline, cJSON_GetStringValue(json_member(root, "values")), size))
         return refuse_key(source, "values", "cannot be unpacked");
     return check_copies(baseline, source, root);
