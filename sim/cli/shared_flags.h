@@ -69,6 +69,14 @@ struct settings_flag {
              take_patterns, (at) + offsetof(struct selection, only), REPEAT_ADDS),                 \
         FLAG_ROW("skip", "NAMES", "leave out these " what, take_patterns,                          \
                  (at) + offsetof(struct selection, skip), REPEAT_ADDS)
+#define FLAG_STALL(at)                                                                             \
+    {                                                                                              \
+        "stall", "TIME",                                                                           \
+            "the pause, such as a garbage collection, that a leader with shorter timers must "     \
+            "survive "                                                                             \
+            "(default: 100ms)",                                                                    \
+            take_duration, .offset = (at)                                                          \
+    }
 #define FLAG_JOBS(at)                                                                              \
     FLAG_ROW("jobs", "N", "number of worker processes (default: one per CPU)", take_count, at,     \
              REPEAT_REPLACES)

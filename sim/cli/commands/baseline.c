@@ -31,7 +31,7 @@ struct baseline_flags {
     struct settings_flag settings;
     const char *metric;
     double tolerance;
-    uint64_t jobs;
+    uint64_t jobs, stall_ns;
     struct output_flags output;
 };
 
@@ -45,6 +45,7 @@ static const struct flag flags[] = {
     FLAG_RUNS(AT(seeds)),
     {"tolerance", "SHARE", "with check, accept changes up to this percentage (default: 5%)",
      take_tolerance, .offset = AT(tolerance)},
+    FLAG_STALL(AT(stall_ns)),
     {"metric", "NAME", "with save, add this metric to the baseline", take_metric,
      .offset = AT(metric)},
     FLAGS_SCENARIO(AT(settings)),
@@ -326,6 +327,7 @@ static void run_check(struct job *job, struct paths *exercised, struct baseline_
                                      .fresh_last = fresh->last,
                                      .may_add_seeds = !fresh->given,
                                      .jobs = (uint32_t)job->given->jobs,
+                                     .stall_ns = job->given->stall_ns,
                                      .exercised = exercised};
     if (!baseline_check_open(check, &job->error)) {
         refuse_job(job, GRADE_REFUSED, output);
@@ -516,6 +518,7 @@ static void check_destination(const char *scenario, struct baseline_output *outp
 static int command(int argc, char **argv)
 {
     struct baseline_flags given = {.tolerance = BASELINE_TOLERANCE,
+                                   .stall_ns = USUAL_PAUSE_NS,
                                    .output.folder.command = "baseline"};
     struct paths files = {0}, warned = {0};
     int operands;

@@ -132,7 +132,7 @@ void baseline_write_changes(const struct baseline_check *check, const struct jud
                   "    The model changed too. Fix this first, then save the baseline again.\n");
     DOC_SAY(doc, compared_sides_text(check), .indent = 4);
     /* A pass may have the same subject, but never gives the reason's words. */
-    if (change->reason > REASON_TRADED_HARMS &&
+    if (change->reason > REASON_TRADED_HARMS && change->reason != REASON_UNSTABLE &&
         !(check->verdict == VERDICT_EXPECTATION &&
           judgement_tells(out.verdict, change_reason_subject(change))))
         write_finding(out, "reason", text_of(&change->reason_words));
@@ -160,6 +160,7 @@ const char *baseline_worst_regression_text(const struct baseline_check *check)
                                           [REASON_FAILED_REQUESTS] = "client.failed_share",
                                           [REASON_UNLIKE_MODELS] = "preset",
                                           [REASON_CUT_SHORT] = "undecided runs",
+                                          [REASON_UNSTABLE] = STABILITY_NAME,
                                           [REASON_WAITING] = "healthy_for"};
     const struct harm_comparison *harms = &check->change.harms;
     const struct comparison *c = check->change.deciding;

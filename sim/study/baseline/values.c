@@ -2,11 +2,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/interrupt.h"
 #include "sim/scenario/defaults.h"
 #include "sim/study/baseline/baseline.h"
 
 _Static_assert((int)OUTCOME_MISSED == ROW_MISSED, "a set of outcomes is a set of rows");
 _Static_assert(2 * KEPT_MAX <= METRICS_MAX, "a check asks for more metrics than a baseline keeps");
+
+enum { STABILITY_WORTH_SEEDS = 200 };
 
 static void *copy_array(const void *items, size_t count, size_t size)
 {
@@ -79,7 +82,15 @@ bool baseline_write(const struct baseline *gates, const char *path, const struct
         saved.runs[i] = run_to_save(&side->facts[i]);
         saved.simulated_ns += side->facts[i].simulated_ns;
     }
-    bool written = baseline_file_write(&saved, path, error);
+    /* Built-in code can be measured later, so a small baseline spares that cost. */
+    if (scenario_runs_user_raft(side->plan) || seeds >= STABILITY_WORTH_SEEDS) {
+        const struct stability stability = stability_measure(
+            side->plan, &(struct stability_request){baseline_stability_runs(seeds), runs->jobs,
+                                                    .figures = STABILITY_FIGURES});
+        saved.stability = stability_to_json(&stability);
+    }
+    bool written = interrupt_signal() ? refuse(error, "%s: not saved: interrupted", path)
+                                      : baseline_file_write(&saved, path, error);
     baseline_close(&saved);
     return written;
 }

@@ -8,6 +8,7 @@
 #include "sim/study/change/harms.h"
 #include "sim/study/change/risks.h"
 #include "sim/study/needless/needless.h"
+#include "sim/study/stability/stability.h"
 
 /* A reason that overrides the verdict from comparing the harms and metrics of A (the original
  * scenario) and B (the changed one). */
@@ -23,6 +24,7 @@ enum change_reason {
     REASON_FAILED_REQUESTS, /* B would pass, but more of its requests fail */
     REASON_UNLIKE_MODELS,   /* only one side's preset leaves out a part of clients' waits */
     REASON_CUT_SHORT,       /* B seems slower, but some of A's runs stopped in an outage */
+    REASON_UNSTABLE,        /* see change_weigh_stability */
     REASON_WAITING /* B would pass, but its wait for a healthy cluster may have improved a metric */
 };
 
@@ -62,6 +64,8 @@ struct change_verdict {
     /* Explains why the changed scenario's shorter timeout is too risky to recommend
      * (needless/shorter.h). Empty if there is no such risk. */
     struct text veto;
+    struct stability stability[2];
+    struct text pauses; /* sentences on what shorter timers cost, if stability is not the reason */
 };
 
 /* How far a judgement goes. Each level includes those before it. */
@@ -143,6 +147,10 @@ enum rating weigh_timeout_margin(struct change_verdict *verdict, enum rating rat
  * BETTER if a rate that was too high falls. */
 enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating rating,
                                const struct scenario *before, const struct scenario *after);
+/* A gate's last step. It measures all figures for the user's own Raft, and the pause for shorter
+ * timers; other changes are left to the standard faults. `saved` is as for stability_compare. */
+void change_weigh_stability(struct change_verdict *verdict, const struct scenario *const plans[2],
+                            const struct stability *saved, struct stability_request request);
 /* In objectives.c. Newly missing an objective is normally WORSE, and newly meeting all is BETTER.
  * Only safety, data loss and changed acknowledgements matter more. */
 enum rating weigh_objectives(struct change_verdict *verdict, enum rating rating,

@@ -1,6 +1,7 @@
 /* Revises the verdict on a change to account for timeouts that are too short. Such timeouts cause
  * needless elections, in which a healthy leader is replaced. */
 #include <math.h>
+#include <string.h>
 
 #include "sim/show/notes.h"
 #include "sim/study/change/change.h"
@@ -130,6 +131,24 @@ enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating ratin
     return broken->sides[0].hits || broken->sides[1].hits
                ? rating
                : weigh_needless_elections(verdict, rating, before, after);
+}
+
+void change_weigh_stability(struct change_verdict *verdict, const struct scenario *const plans[2],
+                            const struct stability *saved, struct stability_request request)
+{
+    request.figures =
+        scenario_runs_user_raft(plans[1]) ? STABILITY_FIGURES : tightens_timers(plans[0], plans[1]);
+    const struct stability_change change =
+        stability_compare(plans, saved, text_of(&verdict->veto), &request);
+    memcpy(verdict->stability, change.sides, sizeof change.sides);
+    if (change.gate < change_gate(verdict)) {
+        verdict->rating = change.gate == VERDICT_UNDECIDED ? RATING_UNSURE : RATING_WORSE;
+        change_set_reason(
+            verdict, REASON_UNSTABLE,
+            str_lower_initial(str("%.*s", (int)strlen(change.words) - 1, change.words)));
+    } else {
+        text_add(&verdict->pauses, "%s", change.words);
+    }
 }
 
 enum verdict pass_if_only_issue_is_timeout(const struct change_verdict *verdict,

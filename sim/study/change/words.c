@@ -351,6 +351,7 @@ struct subject change_reason_subject(const struct change_verdict *verdict)
         return verdict->missed.kind ? verdict->missed : verdict->gained;
     case REASON_NEEDLESS:
     case REASON_RARE_HEARTBEATS:
+    case REASON_UNSTABLE:
         return (struct subject){.kind = SUBJECT_TIMEOUT};
     case REASON_COPIES:
         return (struct subject){.kind = SUBJECT_ACKS};
@@ -378,7 +379,7 @@ struct judgement describe_change_reason(const struct change_verdict *verdict, co
     bool weaker = verdict->reason == REASON_COPIES && harms->acks.rating != RATING_BETTER;
     if ((weaker && verdict->rating != RATING_MIXED) || verdict->reason == REASON_FAILED_REQUESTS ||
         verdict->reason == REASON_WAITING || verdict->reason == REASON_UNLIKE_MODELS ||
-        verdict->reason == REASON_CUT_SHORT)
+        verdict->reason == REASON_CUT_SHORT || verdict->reason == REASON_UNSTABLE)
         return told;
     bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
     uint32_t row = harms_headline_row(harms);

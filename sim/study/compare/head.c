@@ -57,6 +57,9 @@ const char *compare_decision_hint(const struct compare_report *report, uint32_t 
                         ? b->change.rating != RATING_UNSURE &&
                               side_leader_changes(report, side) > side_leader_changes(report, 0)
                         : b->change.rating == RATING_MIXED;
+    if (b->change.reason == REASON_UNSTABLE &&
+        tightens_timers(&report->variants[0].scenario, &b->scenario))
+        return "If this is intended, add --accept-change " TIMERS_NAME ".";
     if (change_trades_data(&b->change))
         return "Only you can weigh destroyed data against an outage.";
     if (!is_trade || objectives_find(&b->objectives, OBJECTIVE_UNDECIDED))

@@ -36,7 +36,8 @@ struct stability {
 };
 
 struct stability_request {
-    uint64_t runs; /* of the study, which the cost stays in proportion to; 0 for no limit */
+    /* The runs of each standard fault, or 0 by default. Fewer than 8 limit the crashes. */
+    uint64_t runs;
     uint32_t jobs;
     uint32_t figures;    /* how many to measure, from the first on */
     uint64_t stall_ns;   /* shorter timers must still survive this pause */

@@ -209,6 +209,10 @@ bool standard_faults_open(struct standard *standard, const struct cluster_spec *
         standard->rows[i].fault = faults[i];
         ok = open_row(standard, &standard->rows[i], error);
     }
+    /* Stability alone gives no verdict on a cluster, so the first fault runs with it. */
+    if (ok && request->selection->only.count && stability_request_of(standard).figures &&
+        !count_tested_faults(standard))
+        select_standard_row(standard->rows);
     const char *idle = ok ? idle_leader_warning(&standard->rows->scenario) : "";
     if (*idle)
         standard->doubt = (struct cluster_doubt){
@@ -235,6 +239,7 @@ bool standard_faults_check_selection(const struct standard *standard, struct err
             wanted = row;
     }
     add_names_of_variants(standard->cluster, &names);
+    paths_add(&names, STABILITY_NAME);
     bool known = selection_check(selection, &names, "fault", error);
     paths_close(&names);
     if (known && !count_tested_faults(standard))
@@ -343,6 +348,8 @@ void standard_faults_run(struct standard *standard, row_listener *on_row)
         if (on_row && !standard->rows->scenario.objectives.count)
             judge_rows_before(standard, row + 1, on_row);
     }
+    const struct stability_request request = stability_request_of(standard);
+    standard->stability = stability_measure(&standard->rows->scenario, &request);
     judge_rows_before(standard, standard->end, on_row);
     standard->untested = find_settings_without_row(standard);
 }

@@ -73,6 +73,17 @@ const struct objective_answers *standard_faults_objectives(const struct standard
     return most;
 }
 
+struct stability_request stability_request_of(const struct standard *standard)
+{
+    const struct standard_request *all = &standard->request;
+    struct stability_request request = all->stability;
+    request.runs = all->runs;
+    request.jobs = all->jobs;
+    if (all->runs != 1 && !selection_why_skipped(all->selection, STABILITY_NAME, STABILITY_NAME))
+        request.figures = STABILITY_FIGURES;
+    return request;
+}
+
 const struct scenario *scenario_for_notes(const struct standard *standard)
 {
     const struct standard_row *row = standard->rows;

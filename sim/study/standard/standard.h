@@ -72,7 +72,8 @@ struct standard_request {
     uint32_t jobs;
     bool needs_sizes; /* an assumed size forbids a pass, even if `settings` lack --strict */
     bool is_gate;     /* the cluster is one side of a change */
-    bool of_design;   /* the rows are those of list_design_faults */
+    struct stability_request stability; /* only the limits of a gate */
+    bool of_design;                     /* the rows are those of list_design_faults */
 };
 
 /* Why the simulated cluster may not be the one that the user's files deploy. */
@@ -89,6 +90,7 @@ struct standard {
     struct results_table table;      /* one table row per fault, with statistics and colour */
     struct differences untested;     /* the cluster's settings whose effect no row shows */
     struct cluster_doubt doubt;
+    struct stability stability;
     bool strict;              /* a weakness fails too */
     struct settings changes;  /* overrides such as --set */
     struct strs change_flags; /* `changes` as shell flags, without --objective */
@@ -96,6 +98,8 @@ struct standard {
 
 /* Returns sentences that name the unknown facts and how to give them, or "". */
 const char *describe_missing_facts(const struct cluster_spec *cluster);
+/* Asks for no figures if the faults run only once, or --only or --skip leaves stability out. */
+struct stability_request stability_request_of(const struct standard *standard);
 /* Returns "survived", "weakness", "failed", "undecided" or "not tested". */
 const char *standard_verdict_name(enum standard_verdict verdict);
 uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict);

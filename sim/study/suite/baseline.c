@@ -40,6 +40,7 @@ void suite_baseline_open(struct suite *suite, struct suite_case *one)
     one->baseline->now = one->gated;
     one->baseline->settings = &suite->lenient;
     one->baseline->may_add_seeds = !suite->runs;
+    one->baseline->stall_ns = suite->stall_ns;
     one->baseline->exercised = &suite->exercised;
     if (variant_read(one->gated, one->scenario.file, NULL, &suite->lenient, &error) &&
         baseline_check_open(one->baseline, &error)) {
@@ -178,7 +179,9 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
     describe_change_from_baseline(one);
     one->veto = copy_unless_empty(baseline_veto_text(check));
     one->unguarded = copy_unless_empty(baseline_unguarded_text(check));
-    one->defaults_reason = copy_unless_empty(baseline_defaults_reason(check));
+    one->defaults_reason =
+        copy_unless_empty(JOIN("; ", baseline_defaults_reason(check),
+                               IF(check->lacks_stability, BASELINE_LACKS_STABILITY)));
     one->changed_defaults = baseline_defaults_to_json(check);
     one->upgrade = copy_unless_empty(text_of(&check->upgrade));
     if (baseline_has_gain_to_keep(check))

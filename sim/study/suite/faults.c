@@ -112,6 +112,8 @@ static void judge_change_of_cluster(struct cluster_change *change)
         change->result = CLUSTER_WORSE;
         all->leading = is_worse(all->leading) ? all->leading : fault;
     }
+    if (all->stability.gate == VERDICT_EXPECTATION)
+        change->result = CLUSTER_WORSE;
     change->reason = with_full_stop(fault_comparison_judgement(all).reason);
 }
 
@@ -127,7 +129,8 @@ static void compare_sides_under_faults(struct cluster_change *change, const stru
         all->shapes[side] = change->sides[side].shape;
     }
     all->request =
-        (struct standard_request){suite->program, &no_changes, &all_faults, .jobs = workers};
+        (struct standard_request){suite->program, &no_changes, &all_faults, .jobs = workers,
+                                  .stability.stall_ns = suite->stall_ns};
     all->overrides_of_a = &no_changes;
     all->tolerance = suite->tolerance;
     all->leaves_files_unjudged = true;

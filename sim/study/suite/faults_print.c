@@ -39,7 +39,8 @@ static const char *describe_doubt(const struct fault_comparison *all)
         return "tolerates fewer simultaneous failures than its baseline";
     if (all->unexercised.count)
         return str("is not fully tested: %s", without_full_stop(describe_untested_changes(all)));
-    return str("cannot be judged against its baseline. %s", without_full_stop(all->unjudged));
+    return str("cannot be judged against its baseline. %s",
+               without_full_stop(SENTENCES(all->stability.words, all->unjudged)));
 }
 
 /* Returns what follows "the cluster". */
@@ -49,6 +50,8 @@ static const char *describe_result(const struct cluster_change *change)
     if (!all)
         return "could not be compared with its baseline under the standard faults";
     const char *faults = str_counted(count_tested_faults(all->b), "standard fault");
+    if (change->result == CLUSTER_WORSE && !all->leading)
+        return "has less stable leaders than its baseline";
     if (change->result == CLUSTER_WORSE)
         return str("is worse than its baseline under %zu of %s", faults_that_stop(all).count,
                    faults);
@@ -61,7 +64,7 @@ const char *cluster_change_text(const struct cluster_change *change)
 {
     const struct fault_comparison *all = change->comparison;
     const char *text = str("the changed cluster %s", describe_result(change));
-    if (change->result != CLUSTER_WORSE)
+    if (change->result != CLUSTER_WORSE || !all->leading)
         return text;
     return str("%s, such as \"%s\"", text, all->leading->b->fault.title);
 }
@@ -75,7 +78,7 @@ char *cluster_change_detail(const struct suite_case *one)
         DOC_SAY(&doc, str("The details are under %s.", change->scenarios.items[0]), .indent = 4);
     } else {
         DOC_SAY(&doc, SENTENCES(IF(all, SIDES), str_capital(change->reason)), .indent = 4);
-        if (change->result == CLUSTER_WORSE)
+        if (change->result == CLUSTER_WORSE && all->leading)
             DOC_SAY(&doc, str("Worse under: %s.", strs_join(faults_that_stop(all), ", ")),
                     .indent = 4);
         if (all && all->leading)

@@ -1,0 +1,74 @@
+# Tests the three figures of stability, and what each gate does with them.
+. tests/cli/lib/libraries.sh
+
+plan crash '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}, "backend_jitter": "100ms"},
+    "network": {"latency": {"lognormal": ["2ms", 1.2]}},
+    "timeline": [{"at": "3s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..8"}}'
+cp "$folder/crash.json" "$folder/own.json"
+few=(--nodes 3 --only stability --runs 2)
+
+# ---- the figures ----
+
+expect "the standard faults measure stability" 0 "$program" test --preset etcd "${few[@]}" --format json
+holds "  etcd survives most of a timeout, begins no term under a cut, and seldom splits votes" json_has '.stability |
+    (.pause_ms.value | . > 750 and . < 1000) and .terms_under_cut.value == 0 and .first_term_share.value > 0.9'
+expect "two voters have no such figures" 0 "$program" test --preset etcd --nodes 2 --only loss,stability --runs 2
+tells "  and the output says so" "not measured: the cluster has fewer than three voters"
+expect "--only can leave stability out" 0 "$program" test --preset etcd --only crash --runs 2 --format json
+holds "  and it is then not reported" json_has 'has("stability") | not'
+
+# ---- the user's code ----
+
+build_library old ''
+cp "$folder/libold.so" "$folder/libnew.so"
+expect "a baseline of a library is saved" 0 "$program" baseline save "$folder/own.json" --backend "$folder/libnew.so"
+holds "  with its figures" jq -e '.stability.pause_ms.value > 750' "$folder/own.baseline"
+test_own() { "$program" test "$folder/own.json" --backend "$folder/libnew.so"; }
+
+is_stopped() # edit, words, sed script
+{
+    build_library new "$3"
+    expect "$1 fails against the baseline" 1 test_own
+    tells "  because of $2" "less stable" "$2"
+    every_nth_row 4 || return 0
+    expect "  and fails compare --preset" 1 "$program" compare --preset etcd "${few[@]}" \
+        --backend "$folder/libold.so" --with-backend "$folder/libnew.so" --junit "$folder/junit.xml"
+    holds "  also in JUnit" grep -q '<failure.*less stable' "$folder/junit.xml"
+}
+is_stopped "a pre-vote that ignores the leader" "terms that begin while one link is cut" 's/ && !has_leader\(node\);/;/'
+is_stopped "a narrow range of timeouts" "won in the first term" 's/start.election_max_ns\);/start.election_min_ns * 21 \/ 20);/'
+is_stopped "a hasty check of the quorum" "longest pause" 's/limit_ns = node->start.election_max_ns/& \/ 6/'
+is_stopped "a quarter of the timeouts" "longest pause" 's/(start.election_m.._ns)(,|\);)$/\1 \/ 4\2/'
+
+jq 'del(.stability)' "$folder/own.baseline" >"$folder/older" && mv "$folder/older" "$folder/own.baseline"
+expect "a baseline without figures cannot pass changed code" 6 test_own
+tells "  and says why" "does not record the stability of your code"
+cp "$folder/libold.so" "$folder/libnew.so"
+expect "  but passes the code that it was saved with" 0 test_own
+
+build_library new 's/wait_ns = node->start.heartbeat_ns;/wait_ns = node->start.heartbeat_ns * 9 \/ 10;/'
+expect "quicker heartbeats pass" 0 "$program" compare --preset etcd --only stability \
+    --backend "$folder/libold.so" --with-backend "$folder/libnew.so"
+
+# ---- shorter timers ----
+
+ticks() { "$program" compare "$folder/crash.json" --strict --runs 40 --set "cluster.raft.election_ticks=$1" "${@:2}"; }
+expect "timers that survive no pause of 100 ms are undecided" 6 ticks 2
+tells "  and the verdict says so" "below 100 ms (--stall)" "--accept-change timers"
+expect "  as they are if the measured delays are too long for them" 6 ticks 2 --stall 10ms
+expect "  until they are accepted" 0 ticks 2 --accept-change timers
+expect "timers with room to spare pass" 0 ticks 8
+holds "  and the verdict has both pauses" says_like 'survives goes from [89].. ms to [67].. ms'
+expect "  unless --stall asks for more" 6 ticks 8 --stall 800ms --both invented_delays=true
+refused "--stall needs a gate" "--stall needs --strict" compare "$folder/crash.json" --set network.loss=1% --stall 1s
+
+"$program" baseline save "$folder/crash.json" >/dev/null
+expect "a baseline without figures measures its scenario again" 6 \
+    "$program" baseline check "$folder/crash.json" --set cluster.raft.election_ticks=8 --stall 800ms
+tells "  and names the limit" "below 800 ms (--stall)"
+
+echo '{"performance": {"raft_multiplier": 5}}' >"$folder/consul-5.json"
+echo '{"performance": {"raft_multiplier": 1}}' >"$folder/consul-1.json"
+expect "Consul's multiplier of 1 passes" 0 "$program" compare --preset consul --nodes 3 --only stability \
+    --settings "$folder/consul-5.json" --settings "$folder/consul-1.json"
+holds "  with both pauses" says_like 'survives goes from 2\.[0-9]+ s to 4.. ms'
