@@ -22,7 +22,8 @@ for seed in range(seeds):
     if raftsim("run", file).returncode == 2:
         continue
     tested += 1
-    result = raftsim("test", file, "--standard-faults", "--only", "pause", "--runs", "1", "--jobs", "1", "--format", "json")
+    # Some presets cover only one of these two faults.
+    result = raftsim("test", file, "--standard-faults", "--only", "crash", "--only", "pause", "--runs", "1", "--jobs", "1", "--format", "json")
     if result.returncode not in (0, 1, 3, 4, 6):
         broken.append(f"seed {seed}: exit {result.returncode}: {result.stderr}")
     # A fault may lie beyond the end of time if the cluster's own times are extreme.

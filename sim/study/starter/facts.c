@@ -15,6 +15,8 @@ static const char *describe_zones(const struct cluster_spec *given)
         outside += zone_of_node(given, SPEC_VOTERS, id) == NO_ZONE;
     for (uint64_t id = count_combined_nodes(given) + 1; id <= given->brokers; id++)
         outside += zone_of_node(given, SPEC_BROKERS, id) == NO_ZONE;
+    for (uint64_t id = 1; id <= given->learners; id++)
+        outside += zone_of_node(given, SPEC_LEARNERS, id) == NO_ZONE;
     return str("%s%s", names.count ? strs_join(names, ", ") : "none",
                IF(outside, " (%s without a zone)", str_counted(outside, "node")));
 }
