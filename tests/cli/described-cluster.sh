@@ -78,7 +78,7 @@ holds "  with that topic's own options" json_has '.topics[1] | .min_insync_repli
 plan learner '{"duration": "15s", "cluster": {"nodes": 4, "learners": 1, "raft": {"preset": "etcd"}},
   "clients": [{"propose": {"every": "200ms"}}], "timeline": [{"at": "5s", "do": "stop", "node": "leader", "for": "3s"}], "sweep": {"seeds": "1..20"}}'
 expect "a cluster with a learner gets the standard faults" 0 faults learner --only rejoin --only replace
-tells "  and the learner is listed" "learners: 1"
+tells "  and the learner is listed" "3 voters and 1 learner" "learners: 1"
 generated learner rejoin >"$folder/out"
 holds "  and the follower that is cut off is a voter" json_has '.cluster.learners == ["n4"] and [.timeline[] | .to[0] // .node] == ["n1", "n1", "n2"]'
 refused "a learner needs a node that does not vote" "every node is a voter" run learner.json --set cluster.nodes=3 --set cluster.voters=3
@@ -86,7 +86,7 @@ plan mixed '{"cluster": {"nodes": ["only", "both", "c", "d", "far"], "controller
   "never_lead": ["c"], "zones": {"p": ["only", "c"], "q": ["both"]}}, "topics": [{"name": "t", "partitions": 1}],
   "clients": [{"produce": {"topic": "t", "every": "1s"}}, {"propose": {"every": "1s"}, "timeout": "3s"}]}'
 expect "so do mixed controllers, nodes without a zone, and topics without a preset" 0 faults mixed --only controller-crash
-tells "  and they are listed" "controllers: 1+1+1" "c never leads" "(2 nodes without a zone)"
+tells "  and they are listed" "(2 dedicated)" "controllers: 1+1+1" "c never leads" "(2 nodes without a zone)"
 generated mixed second-failure >"$folder/out"
 holds "  and a fault hits the partition's real leader last, with the Raft client too" json_has '.timeline[-1].node == "far" and .clients[1].timeout == "3s"'
 jq '.topics = [range(13) | {name: "t\(.)", partitions: 1, min_insync_replicas: (. % 4 + 1), flush_each_record: (. % 8 > 3), unclean_leader_election: (. > 7)}]
