@@ -6,8 +6,11 @@ beyond_sample && holds "and on 188 more" python3 -B tests/drawn/cells_law.py "$p
 
 "$program" report scenarios/leader-crash.json --matrix network.loss=30%,35% --runs 12 --jobs 1 --out "$folder/loss" --format json \
     >"$folder/out" 2>"$folder/err"
-worst=$(jq -r '.rows[0].replay | sub(" explain "; " run ")' "$folder/out")
-longest=$(jq '.rows[0].failover_ms_percentiles[-1]' "$folder/out")
-expect "a row that fails its checks names a run that fails" 1 sh -c "$worst --format json"
-holds "  which has its longest failover" json_has "(.metrics.failover_ms - $longest | fabs) < 1"
+worst=$("$program" sweep scenarios/leader-crash.json --set network.loss=30% --runs 12 --jobs 1 --format csv 2>/dev/null | python3 -c '
+import csv, sys
+failed = [row for row in csv.DictReader(sys.stdin) if row["verdict"] == "expectation"]
+worst = max(failed, key=lambda row: float(row["outage.longest_ms"]))
+assert worst is not failed[0]
+print(worst["seed"])')
+holds "a row that fails its checks opens the failed run with the longest outage" test -s "$folder/loss/runs/side-A-seed$worst.html"
 holds "a chart of one cause says so" grep -q "It counts only failovers with the cause" "$folder/loss/index.html"
