@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim/base/paths.h"
+#include "sim/show/json/tree.h"
 #include "sim/study/sweep/page.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
@@ -178,19 +179,28 @@ static struct sweep_report report_of(const struct sweep *sweep)
 }
 
 /* Returns the output, with one space for each run of white space. */
-static const char *output_of(const struct sweep *sweep, bool verbose)
+static const char *output_of(const struct sweep *sweep, enum sweep_format format, bool verbose)
 {
+    char *text = NULL;
+    size_t size = 0, kept = 0;
     struct sweep_report report = report_of(sweep);
     struct doc doc = {.columns = COLUMNS_USUAL};
     report.verbose = verbose;
-    sweep_print_text(&report, &doc);
-    struct text output = {0};
-    for (const char *at = str_take(doc_text(&doc)); *at; at++)
-        if (!strchr(" \t\n", *at))
-            text_bytes(&output, at, 1);
-        else if (output.count && output.data[output.count - 1] != ' ')
-            text_add(&output, " ");
-    return str_take(&output);
+    FILE *out = open_memstream(&text, &size);
+    if (format == SWEEP_JSON)
+        tree_write(sweep_to_json(&report), out);
+    else
+        sweep_print_text(&report, &doc);
+    doc_write(&doc, out);
+    fclose(out);
+    for (size_t i = 0; i < size; i++)
+        if (!strchr(" \t\n", text[i]))
+            text[kept++] = text[i];
+        else if (kept && text[kept - 1] != ' ')
+            text[kept++] = ' ';
+    const char *output = str("%.*s", (int)kept, text);
+    free(text);
+    return output;
 }
 
 /* ---- the verdict ---- */
