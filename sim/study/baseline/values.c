@@ -9,8 +9,6 @@
 _Static_assert((int)OUTCOME_MISSED == ROW_MISSED, "a set of outcomes is a set of rows");
 _Static_assert(2 * KEPT_MAX <= METRICS_MAX, "a check asks for more metrics than a baseline keeps");
 
-enum { STABILITY_WORTH_SEEDS = 200 };
-
 static void *copy_array(const void *items, size_t count, size_t size)
 {
     void *copy = allocate(count + 1, size);
@@ -83,7 +81,7 @@ bool baseline_write(const struct baseline *gates, const char *path, const struct
         saved.simulated_ns += side->facts[i].simulated_ns;
     }
     /* Built-in code can be measured later, so a small baseline spares that cost. */
-    if (scenario_runs_user_raft(side->plan) || seeds >= STABILITY_WORTH_SEEDS) {
+    if (scenario_runs_user_raft(side->plan) || seeds >= SWEEP_DEFAULT_SEEDS) {
         const struct stability stability = stability_measure(
             side->plan, &(struct stability_request){baseline_stability_runs(seeds), runs->jobs,
                                                     .figures = STABILITY_FIGURES});
