@@ -410,8 +410,8 @@ TEST(a_cell_shows_the_failed_share_the_wait_and_the_fate_of_the_data)
         {"crash", {.harms = HARM_BIT(safety)}, 0.01, 10.4, "10, 3 s, 1 %, -"},
         {"crash", {.stopped = true}, 0.276, 1, "1, 3 s, 28 %, -"},
         {"crash", {.until_repaired = true}, 1, 1, "1, until repaired, 100 %, kept"},
-        {"full-restart", {.until_repaired = true}, 1, 1, "1, 2 s*, -, kept"},
-        {"full-restart", {0}, 1, 1, "1, 3 s, -, kept"},
+        {"full-restart", {.until_repaired = true}, 1, 1, "1, 2 s*, 100 %, kept"},
+        {"full-restart", {0}, 1, 1, "1, 3 s, 100 %, kept"},
     };
     /* clang-format on */
     struct opened *test = open_default(ETCD, NULL);
@@ -632,10 +632,11 @@ TEST(an_assumed_size_warns_unless_strict_and_an_unsettled_contradiction_forbids_
         shape->accepts_unread = rows[i].accepts_unread;
         if (rows[i].unapplied)
             snprintf(shape->unapplied->key, sizeof shape->unapplied->key, "%s", rows[i].unapplied);
-        const struct cluster_doubt doubt = find_cluster_doubt(&cluster, false);
+        const struct cluster_doubt doubt = find_cluster_doubt(&cluster, false, false);
         ck_assert_str_eq(doubt.reason, rows[i].reason);
         ck_assert_msg(doubt.forbids_pass == rows[i].always_forbids &&
-                          find_cluster_doubt(&cluster, true).forbids_pass == (*doubt.reason != 0),
+                          find_cluster_doubt(&cluster, true, false).forbids_pass ==
+                              (*doubt.reason != 0),
                       "row %zu", i);
     }
     free(shape);
