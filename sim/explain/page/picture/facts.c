@@ -228,7 +228,7 @@ static const char *describe_others_down(const struct explain *explain, const str
                 id != outage->by && members_vote(&cluster->scenario->members, id))
                 raft_set_add(&down, id);
     }
-    return IF(raft_set_count(&down), ", with %s down too", names_text(explain, &down));
+    return IF(raft_set_count(&down), ", with %s down", names_text(explain, &down));
 }
 
 /* Returns a clause such as "n1 crashed", or "" for the startup election. */
