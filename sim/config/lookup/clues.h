@@ -53,7 +53,7 @@ bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape 
                           struct error *error);
 /* Fills in shape->roles. Call it once the voters are counted: a script may add some. */
 void read_voter_roles(const struct outline_walk *walk, struct cluster_shape *shape);
-/* Fails if a member has a misspelled key for its role, such as "arbiterOny". */
+/* Fails if a member has a misspelled key for its role, or if MongoDB would refuse the members. */
 bool check_role_keys_spelling(const struct outline_walk *walk, struct error *error);
 /* Returns true if a member's key with this value gives it a role, as "priority" 0 does. */
 bool is_role_setting(const struct voter_roles *roles, const char *key, const char *value);

@@ -145,7 +145,7 @@ static bool may_be_servers_file(const struct lookup *lookup, const struct source
 
 struct examined_file {
     enum file_relevance relevance;
-    struct shape_count voters;
+    struct shape_count voters, acks;
     uint64_t facts; /* a hash of its sizes, lost disks and shared failures; 0 if it has none */
 };
 
@@ -158,7 +158,7 @@ static struct examined_file examine_file(const struct lookup *inputs, struct sou
     lookup->file = file->path;
     lookup_find_settings(lookup, file, 1, error);
     const struct cluster_shape *shape = &lookup->shape;
-    struct examined_file result = {lookup->relevance, shape->facts[SHAPE_VOTERS], 0};
+    struct examined_file result = {lookup->relevance, shape->facts[SHAPE_VOTERS], shape->acks, 0};
     for (size_t role = 0; role < SHAPE_ROLES; role++) {
         result.facts = result.facts * 31 + shape->facts[role].hash;
         result.facts = result.facts * 31 + shape->lose_disks[role].value;
@@ -179,10 +179,14 @@ static bool has_patches(const struct source_file *file)
            (strstr(file->text, "op:") || strstr(file->text, "\"op\""));
 }
 
+static bool is_manifest(const struct source_file *file)
+{
+    return strstr(file->text, "apiVersion") || strstr(str("\n%s", file->text), "\nkind:");
+}
+
 static bool may_be_values(const struct source_file *file)
 {
-    return has_ending(file->path, "yaml yml") && !starts_with(file->text, "kind:") &&
-           !strstr(file->text, "apiVersion") && !has_patches(file);
+    return has_ending(file->path, "yaml yml") && !is_manifest(file) && !has_patches(file);
 }
 
 /* Returns true if a file that does not name the system may still add to the system's files. */
@@ -195,8 +199,8 @@ static bool is_supplement(const struct lookup *lookup, const struct source_file 
     if (has_patches(file) || relevance == FILE_OF_DISTRIBUTION)
         return true;
     /* A budget may select the servers, unless its file has pods of other software. */
-    if (strstr(file->text, "apiVersion"))
-        return relevance == FILE_PLAUSIBLE ||
+    if (is_manifest(file))
+        return relevance == FILE_PLAUSIBLE || strstr(file->text, "kind: OCIRepository") ||
                (strstr(file->text, "PodDisruptionBudget") && !strstr(file->text, "containers"));
     if (strchr(file->name, '/') && !has_word(file->name, program->words) &&
         !is_named_as_override(file->name))
@@ -274,6 +278,12 @@ static void skip_file(struct gathered_files *files, const struct source_file *fi
         keep_copy(files, file->name), is_compared ? name_hash(file->written) : 0, facts};
 }
 
+static void add_acks(struct shape_count *acks, struct shape_count more)
+{
+    more.hash += acks->hash;
+    *acks = more.state ? more : *acks;
+}
+
 static void add_or_skip_file(struct gathered_files *files, const struct lookup *lookup,
                              struct source_file file, const struct examined_file *examined)
 {
@@ -285,9 +295,12 @@ static void add_or_skip_file(struct gathered_files *files, const struct lookup *
     /* "server = false" beside the servers' files may be a client's file, or may override them. */
     bool may_stop_servers = examined->voters.is_contradiction && !file.folder &&
                             !has_word(file.name, "client clients agent worker");
-    if (relevance == FILE_OF_SYSTEM || is_supplement(lookup, &file, relevance))
+    if (relevance == FILE_OF_SYSTEM || is_supplement(lookup, &file, relevance)) {
         add_file(files, file);
-    else if (*file.text || has_ending(file.path, CONFIG_ENDINGS))
+        return;
+    }
+    add_acks(&files->acks, examined->acks);
+    if (*file.text || has_ending(file.path, CONFIG_ENDINGS))
         skip_file(files, &file,
                   relevance == FILE_PLAUSIBLE || may_stop_servers ? examined->facts : 0);
 }
@@ -452,6 +465,7 @@ bool gather_files(struct gathered_files *files, const struct lookup *lookup, con
 
 void record_skipped_files(const struct gathered_files *files, struct cluster_shape *shape)
 {
+    add_acks(&shape->acks, files->acks);
     for (size_t i = 0; i < files->skipped_count; i++) {
         const struct skipped_file *file = &files->skipped[i];
         if (!file->hash)

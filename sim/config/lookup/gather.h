@@ -19,6 +19,7 @@ struct gathered_files {
     struct paths strings;
     struct skipped_file *skipped;
     size_t skipped_count, skipped_room;
+    struct shape_count acks;     /* a producer's acks in a skipped file */
     bool takes_clients;          /* an input: the system has producers and consumers */
     struct client_file *clients; /* these belong to the current string scope */
     size_t client_count;

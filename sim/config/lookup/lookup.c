@@ -12,9 +12,11 @@
 #include "sim/config/lookup/embedded.h"
 #include "sim/config/lookup/group_sizes.h"
 #include "sim/config/lookup/members.h"
+#include "sim/config/lookup/producer_rules.h"
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/unsimulated.h"
 #include "sim/config/lookup/used_files.h"
+#include "sim/config/lookup/voter_roles.h"
 #include "sim/config/lookup/words.h"
 
 /* Marks the sections that directly contain the simulated system's settings. Also marks whether any
@@ -277,6 +279,7 @@ static void locate_counts(const struct outline *outline, struct cluster_shape *s
     locate_count(outline, &shape->groups.smallest);
     locate_count(outline, &shape->groups.servers);
     locate_count(outline, &shape->groups.unknown);
+    locate_count(outline, &shape->acks);
     locate_count(outline, &shape->roles.source);
     locate_count(outline, &shape->roles.unread);
     for (size_t role = 0; role < SHAPE_ROLES; role++) {
@@ -357,7 +360,8 @@ static bool resolve_settings_and_size(struct resolver *resolver)
         lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
     derive_cluster_shape(walk, &lookup->shape);
     derive_group_size(walk, &lookup->shape);
-    if (lookup->shape.groups.count) {
+    find_unread_acks(walk, &lookup->shape);
+    if (lookup->shape.groups.count || has_member_statement(walk)) {
         lookup->relevance = FILE_OF_SYSTEM;
         resolver->walk->any_content = true;
     }
@@ -400,8 +404,6 @@ static uint64_t hash_of_known_keys(const struct lookup *lookup)
         const struct shape_key *key = lookup->shape_keys[i];
         hash += name_hash(JOIN(" ", key->name, key->paths, key->within));
     }
-    for (uint32_t i = 0; i < lookup->danger_count; i++)
-        hash += lookup->dangers[i]->of_pods ? name_hash(lookup->dangers[i]->name) : 0;
     return hash;
 }
 
@@ -433,7 +435,7 @@ bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size
     struct resolver resolver = {.lookup = lookup, .walk = &walk, .error = error};
     ok = ok && resolve_settings_and_size(&resolver);
     map_close(&resolver.lines);
-    if (ok && !walk.any_content && !lookup->defaults_line && !lookup->shape.roles.source.state)
+    if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,
                     "%.200s: the file sets nothing, which may mean that an export failed; if the "
                     "cluster runs on defaults, add the comment \"" DEFAULTS_MARK "\"",

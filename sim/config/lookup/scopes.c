@@ -67,6 +67,7 @@ void scopes_mark_system_parts(struct config_scopes *scopes)
         struct config_scope *scope = &scopes->items[i], *parent = &scopes->items[scope->parent];
         scope->holds_ours |= scope->name_kind == NAME_OF_SYSTEM;
         parent->holds_ours |= scope->holds_ours;
+        parent->has_our_image |= scope->has_our_image;
         parent->has_our_program |= scope->has_our_program || is_our_program(scope);
         parent->has_our_children |=
             scope->kind == SCOPE_OBJECT ? scope->holds_ours : scope->name_kind == NAME_OF_SYSTEM;

@@ -35,12 +35,12 @@ struct config_scope {
      * containers that run the same command. Nodes with equal `node_group` and equal `role` must
      * have the same settings. */
     uint64_t node_group;
-    uint64_t role;     /* a hash of the node's role, such as the value of Kafka's process.roles */
-    uint64_t settings; /* one bit for each setting that takes effect here */
-    bool is_disabled;  /* has "enabled: false" */
-    bool assumed;      /* assumed to run the simulated system, although it has another name */
-    bool has_our_image;
-    bool has_prefixed; /* a direct child is a setting prefixed with the system's name */
+    uint64_t role;      /* a hash of the node's role, such as the value of Kafka's process.roles */
+    uint64_t settings;  /* one bit for each setting that takes effect here */
+    bool is_disabled;   /* has "enabled: false" */
+    bool assumed;       /* assumed to run the simulated system, although it has another name */
+    bool has_our_image; /* this container, or one inside the scope, has the system's image */
+    bool has_prefixed;  /* a direct child is a setting prefixed with the system's name */
     /* Set by mark_server_containers, for containers and the objects that belong to them. */
     enum server_verdict server;
     /* Set by scopes_mark_system_parts: */

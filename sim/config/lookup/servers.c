@@ -457,8 +457,12 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
         return SERVER;
     if (settings->is_server)
         return is_tool ? likely : SERVER;
-    if ((scope->name_kind != NAME_OF_SYSTEM && !scope->has_our_program) || is_tool ||
-        has_word(name, "agent"))
+    /* Beside the system's image, a name does not make a server of another, such as a load balancer.
+     */
+    bool has_other_image = walk->scopes.items->has_our_image && scope->image &&
+                           !scope->has_our_image && !entry_member(entry, "build");
+    if (((scope->name_kind != NAME_OF_SYSTEM || has_other_image) && !scope->has_our_program) ||
+        is_tool || has_word(name, "agent"))
         return NO_SERVER;
     if (is_one_of("server", walk->program->role)) {
         if (is_one_of("DaemonSet", kind) && !has_word(name, "server"))

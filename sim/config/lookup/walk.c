@@ -11,9 +11,6 @@
 enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 };
 
 #define COMMAND_KEYS "command entrypoint cmd args ExecStart Exec"
-#define PROSE_KEYS                                                                                 \
-    "annotations labels managedFields description documentation comment comments help summary "    \
-    "message msg notes status nodeSelector matchLabels"
 
 /* The walk's current position in the tree of the parsed file. */
 struct context {
@@ -659,7 +656,7 @@ static struct config_scope scope_of_entry(const struct outline_walk *walk,
      * or embedded files. */
     bool plain = context->own_file && entry->kind == ENTRY_TEXT &&
                  (context->syntax == SYNTAX_PROPERTIES || context->syntax == SYNTAX_TOML);
-    if (is_one_of(PROSE_KEYS, key) || (plain && key))
+    if (is_prose_key(key) || (plain && key))
         return (struct config_scope){.kind = SCOPE_PROSE, .name = key};
     if (entry_text(map, "kind") && entry_member(map, "metadata spec apiVersion"))
         return scope_of_kubernetes_object(walk, map);
