@@ -23,9 +23,9 @@ begin etcd db.yaml 'kind: StatefulSet' 'metadata: {name: etcd}' \
     '--- {kind: Job, spec: {template: {spec: {affinity: {podAntiAffinity: {a: b}}}}}}'
 edit "zero replicas are a contradiction" 6 "starts no server" replace db.yaml 's/replicas: 5/replicas: 0/'
 edit "a smaller quota is dangerous" 6 "is lowered" replace db.yaml s/=6/=3/
-edit "so is a deleted budget" 6 "PodDisruptionBudget is removed" replace db.yaml /Budget/d
+edit "so is a deleted budget" 6 "--accept-change disruptions" replace db.yaml /Budget/d
 edit "so is data beside its volume" 6 "data-volume is removed" replace db.yaml s,/srv/db,/db,
-reads "  which is lost with the pod" etcd new "lose their disks"
+reads "  which is lost with the pod" etcd new "ephemeral *read"
 edit "a renamed claim is dangerous" 6 "data-volume is changed" replace db.yaml s/state/disk/
 edit "so is a moved directory" 6 "data-directory is changed" replace db.yaml s,/srv/db,/srv/new,
 edit "so is a directory that is no longer given" 6 "data-directory is changed" replace db.yaml 's|--data-dir=/srv/db,||'
@@ -41,7 +41,7 @@ sed 's/replicas: 5/replicas: 1/' old/db.yaml | tee new/db.yaml.bk new/db.yaml.20
 echo 'resources: [db.yaml] # b.yaml' >new/kustomization.yaml
 reads "backups and manifests that Kustomize does not list are skipped" etcd new "(read db.yaml)"
 edit "a patch of another object passes" 0 "unknown key" append kustomization.yaml 'patches: [{target: {name: web}, patch: x}]'
-edit "a job and a second spreading rule may go" 0 "unknown key" replace db.yaml '/Job/d; /maxSkew/d'
+edit "a job may go" 0 "not simulated" replace db.yaml '/Job/d'
 edit "another chart's values are only named" 0 "values.yaml (not read)" append values.yaml 'replicaCount: 2'
 echo 'Keep election-timeout low.' >old/README
 seq 200000 >old/large.yaml
@@ -53,7 +53,7 @@ edit "clearing a chart's anti-affinity is dangerous" 6 podAntiAffinity append va
 echo 'replicaCount: 3' >old/values-trial.yaml
 edit "an override does not hide a change" 6 "replicaCount in values.yaml" replace values.yaml s/5/2/
 echo 'persistence: {enabled: false}' >old/live.yaml
-reads "values of any name count, and an unrelated volume keeps no data" etcd old "lose their disks"
+reads "values of any name count, and an unrelated volume keeps no data" etcd old "ephemeral *read"
 echo 'image: etcd' >ours.yaml
 echo 'colour: red' >foreign.yaml
 expect "a file that is no longer the system's is undecided" 6 compare_etcd_settings ours foreign --runs 1 --only crash
@@ -62,29 +62,29 @@ begin etcd compose.yaml 'services: {etcd: {image: etcd, env_file: [./.env]}}'
 echo ETCD_ELECTION_TIMEOUT=3000 >old/.env
 reads "a hidden file is read if Compose names it" etcd old "3000 (.env:1)"
 begin etcd etcd.yaml 'listen-client-urls: http://a:1' 'initial-cluster-state: existing'
-expect "a member that rejoins is not alone" 0 "$program" test --preset etcd --settings old --runs 1 --only crash
+expect "a member that rejoins is not alone" 6 "$program" test --preset etcd --settings old --runs 1 --only crash
 
 begin consul all.hcl 'server = true' 'bootstrap_expect = 3' 'datacenter = "east"'
 edit "a renamed datacenter is dangerous" 6 "datacenter is changed" replace all.hcl s/east/west/
 edit "a later file may turn the server off" 6 last.hcl append last.hcl 'server = false'
 reads "  which is a contradiction" consul new/last.hcl "is turned off"
 for i in 1 2 3 4; do echo "bind_addr = \"192.0.2.$i\"" >old/host$i.hcl; done
-reads "a shared file applies to each address" consul old "4 voters"
+reads "a shared file applies to each address" consul old "voters *4 *read"
 echo 'data_dir = "/tmp/state"' >>old/all.hcl
-reads "data below /tmp does not last" consul old "lose their disks (data_dir"
+reads "data below /tmp does not last" consul old "ephemeral *read: data_dir"
 begin consul run.sh 'consul agent -dev'
-reads "nor does a development server's" consul old "lose their disks (dev"
+reads "nor does a development server's" consul old "ephemeral *read: dev"
 
 begin nats a.conf 'port: 1' 'jetstream {' ' store_dir: "/srv"' '}'
 reads "NATS's own syntax is read" nats old "default timers"
 echo '{"num_replicas": 3}' >old/stream.json
 edit "a stream with fewer replicas fails" 1 "voters: 3 → 2" replace stream.json s/3/2/
 begin nats values.yaml 'config: {jetstream: {enabled: true}, cluster: {enabled: false}}'
-reads "NATS without clustering is one server" nats old "1 voter"
+reads "NATS without clustering is one server" nats old "voters *1 *read"
 begin nats values.yaml 'config: {jetstream: {enabled: false}}'
 refused "NATS without JetStream is an error" "does not use Raft" new --preset nats --settings old
 begin nats values.yaml 'config: {cluster: {enabled: true, replicas: 3}}' 'podTemplate: {merge: {spec: {nodeName: big}}}'
-reads "NATS's chart may pin its pods" nats old "3 voters can go down together"
+reads "NATS's chart may pin its pods" nats old "down at once *3"
 
 begin kraft 1.properties node.id=1 process.roles=broker,controller controller.quorum.voters=1@a:1,2@b:1,3@c:1 \
     default.replication.factor=3
@@ -95,7 +95,7 @@ edit "transactions need a spare replica" 6 "is raised" append 1.properties trans
 edit "and enough brokers" 6 "too few brokers" append 1.properties transaction.state.log.replication.factor=4
 begin kraft k.yaml '--- {kind: KafkaNodePool, metadata: {name: p}, spec: {replicas: 4, roles: [broker]}}' \
     '--- {kind: PodDisruptionBudget, spec: {selector: {matchLabels: {strimzi.io/pool-name: p}}, maxUnavailable: 2}}'
-reads "a budget may select Strimzi's pods" kraft old "2 brokers can go down together"
+reads "a budget may select Strimzi's pods" kraft old "down at once *2"
 
 begin vault values.yaml 'server:' ' ha: {enabled: true, replicas: 3, raft: {enabled: true, config: '\''storage "raft" {}'\''}}'
 edit "a label named dev is harmless" 0 "1 unknown key" append values.yaml ' nodeSelector: {dev: "true"}'
@@ -105,7 +105,7 @@ refused "a comment does not select Raft" "does not use Raft" new --preset vault 
 begin vault values.yaml 'server: {ha: {enabled: true, raft: {enabled: true}}}'
 edit "Vault's chart has three servers by default" 1 "3 → 2" replace values.yaml 's/raft:/replicas: 2, &/'
 begin nats values.yaml 'nats: {replicaCount: 1, jetstream: {enabled: true}}'
-reads "Bitnami's chart gives the size of NATS" nats old/values.yaml "1 voter"
+reads "Bitnami's chart gives the size of NATS" nats old/values.yaml "voters *1 *read"
 
 begin consul s.hcl 'server = true' 'retry_join = ["provider=mdns"]'
 edit "an address to join does not change the size" 0 WARN replace s.hcl 's/]/, "a"]/'
@@ -118,7 +118,7 @@ echo 'persistence: {enabled: false}' >old/values-dev.yaml
 edit "an override does not hide the loss of persistence" 6 "persistence in" replace values.yaml s/true/false/
 begin etcd pod.yaml 'kind: Pod' 'spec: {volumes: [{name: d, emptyDir: {}}], containers: [{name: etcd, image: etcd,' \
     ' command: [etcd, --data-dir=/d, --listen-client-urls=x], volumeMounts: [{name: d, mountPath: /d}]}]}'
-reads "a static Pod's disk is read" etcd old "lose their disks"
+reads "a static Pod's disk is read" etcd old "ephemeral *read"
 begin etcd compose.yaml 'services: {etcd: {image: etcd, command: etcd --data-dir=/d, volumes: ["C:/one:/d"]}}'
 edit "a volume's source may contain a colon" 6 "data-volume is changed" replace compose.yaml s/one/two/
 begin etcd etcd.yaml 'name: n1' 'initial-cluster: n1=http://a:1,n2=http://b:1'

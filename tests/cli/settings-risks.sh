@@ -12,25 +12,25 @@ write_pods()
 budget() { echo "--- {kind: PodDisruptionBudget, spec: {selector: {matchLabels: {tier: $1}}, $2}}"; }
 
 write_pods a nats ''
-reads "a NATS StatefulSet has a size" nats a.yaml "5 voters"
+reads "a NATS StatefulSet has a size" nats a.yaml "among 5 servers" --num_replicas 3
 echo 'services: {left: {image: nats, command: -js}, right: {image: nats, command: [-js]}}' >a.yaml
-reads "a container that passes flags to the system's image is a server" nats a.yaml "2 voters"
+reads "a container that passes flags to the system's image is a server" nats a.yaml "voters *2 *read"
 echo 'config: {jetstream: {fileStore: {pvc: {enabled: false}}}}' >a.yaml
-reads "NATS's chart may give up its volumes" nats a.yaml "lose their disks"
+reads "NATS's chart may give up its volumes" nats a.yaml "ephemeral *read"
 write_pods a etcd --data-dir=/srv/db 'volumes: [{name: state, emptyDir: {}}]'
-reads "data on an emptyDir is lost" etcd a.yaml "voters lose their disks (emptyDir, line 5)"
+reads "data on an emptyDir is lost" etcd a.yaml "ephemeral *read: emptyDir"
 write_pods a etcd --data-dir=/srv/db 'volumes: [{name: scratch, emptyDir: {}}]' "$(budget web 'maxUnavailable: 3')"
-reads "a file may have other volumes and budgets" etcd a.yaml "5 voters"
-holds "  which do not count" grep -q 'line 3); image etcd [^;]*$' err
+reads "a file may have other volumes and budgets" etcd a.yaml "voters *5 *read"
+holds "  which do not count" test "$(grep -c "ephemeral\|down at once" err)" = 0
 write_pods a etcd '' '' "$(budget db 'minAvailable: 30%')"
-reads "a budget says how many pods go down together" etcd a.yaml "3 voters can go down together"
+reads "a budget says how many pods go down together" etcd a.yaml "down at once *3"
 write_pods a etcd '' 'nodeSelector: {kubernetes.io/hostname: big}'
-reads "so does a shared host" etcd a.yaml "5 voters can go down together"
+reads "so does a shared host" etcd a.yaml "down at once *5"
 write_pods a etcd '' 'affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms:
  [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [left, right]}]}]}}}'
-reads "and so do too few hosts" etcd a.yaml "3 voters can go down together"
+reads "and so do too few hosts" etcd a.yaml "down at once *3"
 echo 'services: {etcd: {image: etcd, command: etcd --data-dir /srv, tmpfs: [/srv]}}' >a.yaml
-reads "data on a tmpfs is lost" etcd a.yaml "lose their disks (tmpfs"
+reads "data on a tmpfs is lost" etcd a.yaml "ephemeral *read: tmpfs"
 echo '{kind: KafkaNodePool, spec: {replicas: 3, roles: [broker], storage: {type: ephemeral}}}' >a.yaml
 reads "a pool's storage counts for its role" kraft a.yaml "line 1); replaced brokers lose"
 refused "--storage has two values" "persistent or ephemeral" new --storage none
@@ -47,9 +47,9 @@ for values in 'ha: {enabled: false, replicas: 5}' 'dataStorage: {size: 1Gi}'; do
 done
 mkdir layers && cp a.yaml layers/override.yaml
 echo 'server: {ha: {enabled: true, raft: {enabled: true}}}' >layers/values.yaml
-reads "  unless other values turn Raft on" vault layers "3 voters"
+reads "  unless other values turn Raft on" vault layers "voters *3 *read"
 echo "server: {ha: {enabled: false, replicas: 5}, standalone: {config: 'storage \"raft\" {}'}}" >a.yaml
-reads "Vault without HA is one server" vault a.yaml "1 voter"
+reads "Vault without HA is one server" vault a.yaml "voters *1 *read"
 echo 'zookeeper.connect=zk:2181' >a.properties
 refused "ZooKeeper mode is an error" "a.properties:1: zookeeper.connect" new --preset kraft --settings a.properties
 echo 'image: {repository: example/etcd}' >a.yaml
@@ -71,7 +71,7 @@ expect "another difference passes" 0 compare_files etcd plain secret
 tells "  and is counted, as only one file has the key" "not simulated: 1 unknown key"
 write_pods rotated etcd '--name=a, --auth-token=hunter3, -phunter4'
 compare_files etcd secret rotated >out
-tells "a key that both files have is named" "not simulated: auth-token and 1 unknown key"
+tells "a key that both files have is named" "args.auth-token and 1 unknown key"
 holds "  without its value" lacks hunter
 echo "server: {ha: {enabled: true, replicas: 3, raft: {enabled: true, config: 'seal \"transit\" {}'}}}" >auto.yaml
 sed 's/seal/listener/' auto.yaml >manual.yaml
@@ -96,41 +96,39 @@ for system in cockroachdb keeper kudu mongodb pd tikv yugabytedb redpanda; do
 done
 expect "  unless that is accepted" 0 compare_files redpanda a b --accept-change redundancy
 expect "  but may grow" 0 compare_files redpanda b a
-sed 's/replicas: 5/replicas: 3/' a.yaml >b.yaml
-expect "  or shrink to three" 0 compare_files redpanda a b
 sed 's/name: state/name: data/; s/hostPath: {[^}]*}/emptyDir: {}/' a.yaml >b.yaml
-reads "its disks are read too" redpanda b.yaml "lose their disks (emptyDir"
+reads "its disks are read too" redpanda b.yaml "ephemeral *read: emptyDir"
 
 mkdir chart scripted base patched
 echo 'kafka-topics.sh --create --topic mail' >chart/topics.sh
 reads "a topic without a factor is declared" kraft chart "topic mail: default replicas"
 echo 'controller: {replicaCount: 3}' >chart/values.yaml
-reads "  and gets Kafka's default from a chart" kraft chart "1 replica (default.replication.factor is not set)"
+reads "  and gets Kafka's default from a chart" kraft chart "replicas *1 *read"
 echo 'extraConfig: default.replication.factor=3' >>chart/values.yaml
-reads "  unless the chart sets another" kraft chart "3 replicas (default"
+reads "  unless the chart sets another" kraft chart "replicas *3 *read"
 echo 'server: {resources: {limits: {cpu: 1}}}' >a.yaml
 reads "values may describe only the servers' pods" consul a.yaml "default timers"
 echo "server: {standalone: {config: 'storage \"file\" {}'}}" >a.yaml
 refused "Vault's default storage comes with the way to Raft" "server.ha.raft.enabled" new --preset vault --settings a.yaml
 sed 's/name: etcd/name: shop-db/; s/args: [^ ]*//' plain.yaml >a.yaml
-reads "a StatefulSet of the stock image may have any name" etcd a.yaml "5 voters"
+reads "a StatefulSet of the stock image may have any name" etcd a.yaml "voters *5 *read"
 
 # Writes a.yaml, two NATS servers. Arguments: the command of each, and the volume of both.
 write_pair() { echo "services: {nats1: {image: nats, command: $1, volumes: [$3]}, nats2: {image: nats, command: $2, volumes: [$3]}}" >a.yaml; }
 write_pair '-js -sd /srv' '-js -sd /srv' all:/srv
 reads "servers cannot share a data directory" nats a.yaml "gives several servers the same data directory"
 write_pair '-js -sd /srv/1' '-js -sd /srv/2' all:/srv
-reads "  but may share its volume" nats a.yaml "2 voters"
+reads "  but may share its volume" nats a.yaml "voters *2 *read"
 write_pair -js -js all:/data
 reads "  which is in doubt if the directory is unknown" nats a.yaml "may give several servers"
 write_pods a etcd --data-dir=/srv/db 'volumes: [{name: state, persistentVolumeClaim: {claimName: all}}]'
 reads "pods cannot share a directory on one claim" etcd a.yaml "gives several servers"
 write_pair -js -js ./a.conf:/etc/a.conf
-reads "a server that mounts only its configuration loses its data" nats a.yaml "lose their disks (no data volume"
+reads "a server that mounts only its configuration loses its data" nats a.yaml "ephemeral *read: no data volume"
 echo 'services: {etcd: {build: ., volumes: [a:/data]}}' >scripted/compose.yaml
 for value in /srv "\${STATE:-/srv}"; do
     printf '%s\n' "STATE=$value" "exec etcd --data-dir \"\$STATE/db\"" >scripted/start.sh
-    reads "a script may put the data beside the volume, in $value" etcd scripted "lose their disks (data-dir, start.sh:2"
+    reads "a script may put the data beside the volume, in $value" etcd scripted "ephemeral *read: data-dir"
 done
 write_pods here etcd --data-dir=/srv/db 'volumes: [{name: state, hostPath: {path: /disk}}]'
 sed s,/srv,/opt/state, here.yaml >there.yaml

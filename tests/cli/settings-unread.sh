@@ -1,7 +1,7 @@
 # Tests what raftsim concludes from what a file omits, and from sizes that it cannot read.
 . tests/cli/lib/deployments.sh
 
-one='1 replica (default.replication.factor is not set)'
+one='replicas *1 *read: default.replication.factor is not'
 printf '%s\n' '# {{ managed }}' '  ! {{ date }}' '{# {{ note }} #}' process.roles=broker node.id=4 log.dirs=/srv >a.properties
 reads "a comment does not turn off a broker's defaults" kraft a.properties "$one"
 echo 'kafka: {broker: {replicaCount: 4}, existingConfigmap: ""}' >a.yaml
@@ -12,7 +12,7 @@ for other in 'metrics: {jmx: {config: "port: {{ .Values.port }}"}}' 'kafka-ui: {
 done
 for config in 'extraConfig: "default.replication.factor=2"' 'overrideConfiguration: {default.replication.factor: 2}'; do
     echo "controller: {replicaCount: 3, $config}" >a.yaml
-    reads "  unless ${config%%:*} replaces them" kraft a.yaml "2 replicas"
+    reads "  unless ${config%%:*} replaces them" kraft a.yaml "replicas *2 *read"
 done
 for values in 'min.insync.replicas: 2' 'controller: {replicaCount: 3, controllerOnly: true}' \
     'controller: {replicaCount: 3, extraEnvVarsCM: more}' 'controller: {replicaCount: 3, extraConfig: "{{ .Values.more }}"}'; do
@@ -44,10 +44,10 @@ change()
     compare_etcd_settings a b --nodes 3 --only crash --runs 2 "${@:3}"
 }
 expect "a number that falls from the unread size is undecided" 6 change 'pool: {count: 3}' 'pool: {count: 1}'
-tells "  and is named" "count,"
+tells "  and is named" "pool.count,"
 expect "  unless it is accepted" 0 change 'pool: {count: 3}' 'pool: {count: 1}' --accept-change voters
-expect "so are two such numbers" 6 change 'pool: {retries: 3, count: 3}' 'pool: {retries: 2, count: 1}'
-holds "  and both are named" judged UNDECIDED "retries and count"
+expect "so are two such numbers" 6 change 'pool: {instances: 3, count: 3}' 'pool: {instances: 2, count: 1}'
+holds "  and both are named" judged UNDECIDED "pool.instances and pool.count"
 expect "so is a shorter list" 6 change 'masters: [a, b, c]' 'masters: [a, b]'
 expect "so is a shorter map of hosts" 6 change 'hosts: {a: x, b: y, c: z}' 'hosts: {a: x}'
 expect "so is a role that fewer nodes have" 6 change 'all: [{cp: true}, {cp: true}, {cp: true}]' \
@@ -65,7 +65,7 @@ done
 expect "a key that moves from every node to the top passes" 0 change 'all: [{v: a}, {v: a}, {v: a}]' $'v: a\nall: [{}, {}, {}]'
 expect "so does a longer list on one node" 0 change 'all: [{v: [a]}, {v: [a]}, {v: [a]}]' 'all: [{v: [a]}, {v: [a]}, {v: [a, b]}]'
 expect "a number that grows passes" 0 change 'pool: {count: 3}' 'pool: {count: 5}'
-expect "so does another number that falls" 0 change 'pool: {count: 4}' 'pool: {count: 1}'
+expect "so does a number of something else" 0 change 'pool: {retries: 3}' 'pool: {retries: 1}'
 expect "so does a new version for every node" 0 change 'all: [{v: a}, {v: a}, {v: a}]' 'all: [{v: b}, {v: b}, {v: b}]'
 
 echo 'kind: ClusterConfiguration' >a.yaml

@@ -5,7 +5,6 @@
 
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
-#include "sim/config/lookup/rabbitmq.h"
 
 #define OFF_WORDS "false 0 no off"
 
@@ -43,24 +42,6 @@ static bool is_protection_active(const struct occurrence *occurrence)
     const char *type = first ? first->key : occurrence->value;
     return (first || (type && *type)) && !is_one_of("shamir null ~ false", type) &&
            !is_one_of("true", entry_text(first, "disabled"));
-}
-
-/* Counts a protection. A pod counts once, even if it has two rules that spread it over hosts. */
-static void count_protection(struct danger_state *state, const struct outline_walk *walk,
-                             const struct occurrence *occurrence)
-{
-    const struct config_scope *scope = &walk->scopes.items[occurrence->scope];
-    const struct config_scope *object =
-        scopes_find_enclosing(&walk->scopes, occurrence->scope, SCOPE_OBJECT);
-    uint32_t pod = is_one_of("affinity", scope->name) ? scope->parent : occurrence->scope;
-    bool of_operator = object && is_rabbitmq_cluster(object->entry);
-    if (!is_protection_active(occurrence) ||
-        (of_operator && rabbitmq_operator_supplies(occurrence)))
-        return;
-    if (of_operator) /* Its spec and its override describe the same pod. */
-        pod = (uint32_t)(object - walk->scopes.items);
-    state->count += !state->danger->of_pods || !state->count || pod != state->last_pod;
-    state->last_pod = pod;
 }
 
 /* Returns 0 unless the value is a plain number. */
@@ -157,7 +138,7 @@ bool danger_add_occurrence(struct danger_state *state, const struct outline_walk
             danger_add_value(state, value, strlen(value));
         break;
     case DANGER_REMOVED:
-        count_protection(state, walk, occurrence);
+        state->count += is_protection_active(occurrence);
         break;
     }
     state->count += level > 0;

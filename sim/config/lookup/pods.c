@@ -10,6 +10,7 @@
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/rabbitmq.h"
+#include "sim/config/lookup/subjects.h"
 #include "sim/config/lookup/words.h"
 
 #define HOST_LABEL "kubernetes.io/hostname"
@@ -43,15 +44,13 @@ static void raise_facts(struct shape_count facts[SHAPE_ROLES], unsigned roles,
                                   (uint32_t)min_u64(value, SHAPE_ALL));
 }
 
-/* Counts a protection of the DANGER row `name`, or records that a chart's is turned off. */
-static void record_protection(struct cluster_shape *shape, const char *name, bool is_on)
+static void record_guard(struct cluster_shape *shape, enum gate_subject subject, const char *name,
+                         int32_t strength)
 {
-    for (uint32_t i = 0; i < shape->danger_count; i++)
-        if (strcmp(shape->dangers[i].danger->name, name) == 0 &&
-            shape->dangers[i].danger->when == DANGER_REMOVED) {
-            shape->dangers[i].count += is_on;
-            shape->dangers[i].level += !is_on;
-        }
+    struct guard guard = {
+        .subject = subject, .id = (uint32_t)name_hash(name), .strength = strength};
+    guard_set_path(&guard, name);
+    shape_add_guard(shape, guard);
 }
 
 /* Records where data is kept, for the DANGER row `name`. */
@@ -377,7 +376,10 @@ static bool read_disks(const struct outline_walk *walk, const struct server_grou
             raise_facts(shape->lose_disks, group->roles, &evidence, 1);
         return false;
     }
-    record_protection(shape, "data-volume", true);
+    for (struct danger_state *one = shape->dangers; one < shape->dangers + shape->danger_count;
+         one++)
+        one->count +=
+            one->danger->when == DANGER_REMOVED && is_one_of("data-volume", one->danger->name);
     raise_facts(shape->lose_disks, group->roles, mount.ephemeral, 1);
     const char *source = mount.ephemeral ? NULL : lasting_source(group, mount.item);
     if (!source)
@@ -435,14 +437,17 @@ static const struct entry *find_pin(const struct entry *pod, const char **host, 
     return NULL;
 }
 
-/* Returns true if values clear the anti-affinity that Bitnami's and HashiCorp's charts have by
- * default. */
-static bool clears_anti_affinity(const struct entry *section)
+/* Bitnami's and HashiCorp's charts keep their pods apart unless the values give an affinity. */
+static bool replaces_anti_affinity(const struct server_group *group)
 {
-    const char *rule = entry_text(section, "podAntiAffinityPreset");
-    if (!rule && is_one_of("server", section->key))
-        rule = entry_text(section, "affinity");
-    return rule && (!*rule || is_one_of("null ~", rule));
+    const struct entry *own = entry_member(group->section, "affinity");
+    if (!own || group->container)
+        return false;
+    if (is_one_of("server", group->section->key))
+        return !entry_member(entry_member(own, "podAntiAffinity"), REQUIRED) &&
+               !(strstr(word_of(own), "podAntiAffinity") && strstr(word_of(own), REQUIRED));
+    return own->first && !entry_member(own, "podAntiAffinity") &&
+           entry_member(group->section, "podAntiAffinityPreset");
 }
 
 /* ---- disruption budgets ---- */
@@ -520,22 +525,107 @@ static bool selects(const struct entry *selector, const struct server_group *gro
     return selector && (pod_labels(group) || is_strimzi || is_rabbitmq_cluster(group->object));
 }
 
-static void read_budget_object(const struct entry *object, const struct server_count *servers,
-                               struct cluster_shape *shape)
+/* Returns a hash of the labels that a selector names, in whatever form and order. */
+static uint32_t hash_of_labels(const struct entry *entry, unsigned depth)
 {
-    const struct entry *budget = entry_member(object, "spec"), *source = NULL;
+    uint32_t hash =
+        is_one_of("In", word_of(entry)) || entry->first ? 0 : guard_hash(word_of(entry));
+    if (entry->key && !entry->first && !is_one_of("key operator", entry->key))
+        hash += guard_hash(entry->key);
+    for (const struct entry *child = entry->first; child && depth; child = child->next)
+        hash += hash_of_labels(child, depth - 1);
+    return hash;
+}
+
+/* Returns 0 if the selector is known to select servers, so that their labels may change. */
+static uint32_t hash_of_selector(const struct entry *selector, const struct server_count *servers)
+{
+    for (size_t i = 0; i < servers->group_count; i++)
+        if (selects(selector, &servers->groups[i]))
+            return 0;
+    return selector ? hash_of_labels(selector, 4) : 0;
+}
+
+/* Records a term of an affinity or a spread constraint. A required anti-affinity is the strongest,
+ * then a constraint that must be met, and then the preferences. */
+static void read_spreading_term(const struct outline_walk *walk, uint32_t index,
+                                const struct server_count *servers, struct cluster_shape *shape)
+{
+    enum { PREFERRED = 1000, ENFORCED = 3000, EXCLUSIVE = 9000, WEIGHT_MAX = 100 };
+    const struct config_scope *scope = &walk->scopes.items[index];
+    const struct entry *term = scope->entry, *outer = walk->scopes.items[scope->parent].entry;
+    const char *topology = entry_text(term, "topologyKey"), *skew = entry_text(term, "maxSkew");
+    topology = topology || !skew ? topology : term->key;
+    if (!topology || !*topology || !describes_servers(walk, index))
+        return;
+    struct guard guard = guard_in_scope(walk, index, GATE_PLACEMENT, "topologyKey");
+    bool is_soft = is_one_of("ScheduleAnyway", entry_text(term, "whenUnsatisfiable"));
+    const struct config_scope *object = scopes_find_enclosing(&walk->scopes, index, SCOPE_OBJECT);
+    if (is_soft && has_word(topology, "zone") && object && is_rabbitmq_cluster(object->entry))
+        return; /* the operator's default */
+    const char *weight = entry_text(outer, "weight");
+    guard.strength = skew     ? (is_soft ? PREFERRED : ENFORCED) + WEIGHT_MAX + 1
+                     : weight ? PREFERRED
+                              : EXCLUSIVE;
+    int32_t number =
+        (int32_t)min_u64(strtoull(skew ? skew : JOIN("", weight), NULL, 10), WEIGHT_MAX);
+    guard.strength += skew ? -number : number;
+    if (strstr(path_of_scope(walk, index), "podAffinity.")) {
+        guard.strength = -guard.strength;
+        guard.id++;
+    }
+    guard.id += (uint32_t)name_hash(path_basename(topology)) +
+                hash_of_selector(entry_member(term, "labelSelector"), servers);
+    shape_add_guard(shape, guard);
+}
+
+/* Claims are named after their owner, so a renamed or moved owner gets new ones. */
+static void read_owner_of_claims(const struct outline_walk *walk, uint32_t index,
+                                 struct cluster_shape *shape)
+{
+    const struct config_scope *scope = &walk->scopes.items[index];
+    const struct entry *metadata = entry_member(scope->entry, "metadata");
+    const struct entry *spec = entry_member(scope->entry, "spec");
+    const char *kind = entry_text(scope->entry, "kind");
+    bool is_cluster = has_word(kind, "cluster community") ||
+                      (walk->program && is_one_of(walk->program->words, kind));
+    if (!(is_cluster || is_one_of("KafkaNodePool StatefulSet " HELM_KINDS, kind)) ||
+        has_word(kind, "role issuer store policy") || !describes_servers(walk, index))
+        return;
+    const struct entry *helm = entry_member(entry_member(spec, "source"), "helm");
+    const struct entry *name = entry_member(helm ? helm : spec, "releaseName");
+    const struct entry *space = entry_member(spec, "targetNamespace");
+    space = space ? space : entry_member(entry_member(spec, "destination"), "namespace");
+    const struct entry *parts[] = {name ? name : entry_member(metadata, "name"),
+                                   space ? space : entry_member(metadata, "namespace")};
+    for (uint32_t i = 0; i < countof(parts); i++) {
+        struct guard guard = {GATE_DATA, GUARD_NAME, .family = i + 1, .strength = !!parts[i]};
+        guard.id = guard_hash(word_of(parts[i])) << 1 | i;
+        guard_set_path(&guard, str("the %s of the %s", i ? "namespace" : "name", kind));
+        shape_add_guard(shape, guard);
+    }
+}
+
+static void read_budget_object(const struct outline_walk *walk, uint32_t index,
+                               const struct server_count *servers, struct cluster_shape *shape)
+{
+    const struct entry *budget = entry_member(walk->scopes.items[index].entry, "spec");
+    const struct entry *selector = entry_member(budget, "selector"), *source = NULL;
     uint64_t pods = 0, by_role[SHAPE_ROLES] = {0};
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
-        if (!selects(entry_member(budget, "selector"), group))
+        if (!selects(selector, group))
             continue;
         /* Other operators create a budget of their own. */
         if (group->container || is_rabbitmq_cluster(group->object))
-            record_protection(shape, "PodDisruptionBudget", true);
+            record_guard(shape, GATE_DISRUPTIONS, "PodDisruptionBudget", 1);
         pods += group->size;
         for (unsigned role = 0; role < SHAPE_ROLES; role++)
             by_role[role] += group->roles >> role & 1 ? group->size : 0;
     }
+    if (!pods && selector && !walk->scopes.has_server && describes_servers(walk, index))
+        shape_add_guard(shape, (struct guard){GATE_DISRUPTIONS, .id = hash_of_labels(selector, 4),
+                                              .strength = 1, .path = "PodDisruptionBudget"});
     uint64_t allowed = allowed_evictions(budget, pods, &source);
     for (unsigned role = 0; role < SHAPE_ROLES; role++)
         raise_facts(shape->together, 1U << role, source, min_u64(allowed, by_role[role]));
@@ -550,11 +640,11 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
         const struct server_group *group = &servers->groups[i];
         is_mounted |= read_disks(walk, group, &disk_users, shape);
         /* If the pods give the number of voters, the loss of one is simulated instead. */
-        uint64_t pods = can_count_voters(walk) ? 0 : min_u64(group->size, SMALLEST_REDUNDANT_SIZE);
-        for (uint64_t pod = 0; pod < pods; pod++)
-            record_protection(shape, "redundancy", true);
-        if (clears_anti_affinity(group->section) || rabbitmq_disables_spread(group->object))
-            record_protection(shape, "podAntiAffinity", false);
+        if (!can_count_voters(walk))
+            record_guard(shape, GATE_MEMBERS, "spec.replicas",
+                         (int32_t)min_u64(group->size, SMALLEST_REDUNDANT_SIZE));
+        if (replaces_anti_affinity(group) || rabbitmq_disables_spread(group->object))
+            record_guard(shape, GATE_PLACEMENT, "the default anti-affinity", -1);
         const char *host;
         uint32_t hosts;
         const struct entry *source = find_pin(rabbitmq_pod_override(group->object), &host, &hosts);
@@ -568,19 +658,20 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
         const struct entry *budget = entry_member(group->section, BUDGET_KEYS);
         if (!budget)
             budget = entry_member(entry_member(group->section, "template"), BUDGET_KEYS);
-        if (is_one_of("false", entry_text(budget, "enabled create")))
-            record_protection(shape, "PodDisruptionBudget", false);
         uint64_t allowed = allowed_evictions(budget, group->size, &source);
-        if (group->size == SHAPE_ALL && *word_of(entry_member(budget, "minAvailable")))
-            shape_add_unread(shape, CAUSE_UNREAD, "minAvailable",
-                             name_hash(entry_text(budget, "minAvailable")));
         raise_facts(shape->together, group->roles, source, allowed);
     }
     map_close(&on_host);
     map_close(&disk_users);
     if (!is_mounted)
         read_data_directories(walk, servers, shape);
-    for (size_t i = 0; i < walk->scopes.count; i++)
+    for (uint32_t i = 0; i < walk->scopes.count; i++) {
+        struct str_scope strings = str_scope_begin();
         if (is_one_of("PodDisruptionBudget", entry_text(walk->scopes.items[i].entry, "kind")))
-            read_budget_object(walk->scopes.items[i].entry, servers, shape);
+            read_budget_object(walk, i, servers, shape);
+        read_spreading_term(walk, i, servers, shape);
+        if (walk->scopes.items[i].kind == SCOPE_OBJECT)
+            read_owner_of_claims(walk, i, shape);
+        str_scope_end(strings);
+    }
 }

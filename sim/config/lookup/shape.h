@@ -59,8 +59,9 @@ enum {
     DANGER_VALUES_MAX = 32,
     UNAPPLIED_MAX = 32,
     APPLIED_MAX = 64,
-    TALLIES_MAX = 2000,
-    OTHER_KEYS_MAX = 400
+    GUARDS_MAX = 200,
+    OTHER_KEYS_MAX = 500,
+    KEY_PATH_MAX = 160
 };
 
 enum voter_role { VOTER_PLAIN, VOTER_NEVER_LEADS, VOTER_DELAYED, VOTER_ARBITER };
@@ -156,7 +157,6 @@ struct danger_state {
     const struct danger *danger;
     uint64_t level, number; /* how far the worst value is from a safe one, and that value */
     uint32_t count;         /* the dangerous values; for DANGER_REMOVED, the protections */
-    uint32_t last_pod;      /* the scope of the pod whose protection was counted last */
     char place[80];         /* of a dangerous value, such as "line 7" */
     uint32_t values[DANGER_VALUES_MAX]; /* for DANGER_CHANGED, `count` hashes */
     bool is_accepted;
@@ -190,16 +190,46 @@ enum key_naming {
 
 /* Any other key. Only a hash of its values is kept, because they may be secrets. */
 struct other_key {
-    char key[56];
+    char key[KEY_PATH_MAX];
     enum key_naming naming;
     uint64_t hash;
 };
 
-/* How often a key has one value. An unread size may be among these. */
-struct key_tally {
-    uint32_t key, value, section;  /* hashes; only a number has a section */
-    uint16_t number, depth, count; /* `number` is the value, or the length of a list, or 0 */
+/* What the gate cares about. The subjects before GATE_IDENTITY describe a deployment, in which
+ * it matters where a key stands. The others are settings, which may move. */
+enum gate_subject {
+    GATE_MEMBERS,
+    GATE_PLACEMENT,
+    GATE_DISRUPTIONS,
+    GATE_DATA,
+    GATE_IDENTITY,
+    GATE_ROLES,
+    GATE_REPLICAS,
+    GATE_ACKS,
+    GATE_SUBJECTS
 };
+
+enum guard_kind {
+    GUARD_PLAIN,  /* the strengths of all its occurrences add up */
+    GUARD_SHARED, /* counts once, so that servers may share it */
+    GUARD_NAME,   /* may come or go, but must not give way to another of its family */
+    GUARD_SIZE,   /* matters only if the number of servers was not read */
+    GUARD_COUNT   /* likewise, and only if it falls below the simulated number */
+};
+
+/* A key of a subject that is not simulated. A protection has a positive strength, a hazard a
+ * negative one, and an absent key has 0. A change is a risk if it lowers a strength. */
+struct guard {
+    enum gate_subject subject;
+    enum guard_kind kind;
+    uint32_t id, family, count; /* two hashes, and the number of occurrences */
+    int32_t strength;
+    char path[KEY_PATH_MAX]; /* escaped; empty if it comes from a baseline */
+};
+
+void guard_set_path(struct guard *guard, const char *path);
+/* Baselines store this hash of a value, so it is too short to identify a secret. */
+uint32_t guard_hash(const char *value);
 
 struct cluster_shape {
     uint64_t digest; /* a hash of the files' text */
@@ -212,14 +242,15 @@ struct cluster_shape {
     struct shape_count acks; /* of a producer; it is unreadable if any producer's is */
     struct shape_topic topics[SHAPE_TOPICS_MAX];
     struct topic_name topic_names[TOPIC_NAMES_MAX];
-    struct key_tally tallies[TALLIES_MAX];
-    uint32_t topic_name_count, tally_count;
+    struct guard guards[GUARDS_MAX];
+    uint32_t topic_name_count, guard_count;
     struct danger_state dangers[DANGERS_MAX]; /* one for each danger of the system */
     struct unapplied_setting unapplied[UNAPPLIED_MAX];
     struct other_key others[OTHER_KEYS_MAX];
     struct other_key applied[APPLIED_MAX]; /* the scenario keys that the files set */
     uint32_t topic_count, danger_count, unapplied_count, other_count, applied_count;
-    bool accepts_fact[SHAPE_PARTS], accepts_overridden, accepts_unread;
+    bool accepts_fact[SHAPE_PARTS], accepts_subject[GATE_SUBJECTS], accepts_overridden,
+        accepts_unread;
     bool is_foreign; /* the files are not recognised as the system's */
     /* The shape has no texts, and --accept-change does not apply; see shape_record.h. */
     bool is_from_record;
@@ -273,9 +304,7 @@ void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
 void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text);
 void shape_add_other_key(struct cluster_shape *shape, const char *key, enum key_naming naming,
                          uint64_t hash);
-void shape_tally(struct cluster_shape *shape, struct key_tally new);
-/* Returns true if the number of servers was not read, and the key with this hash may set it. */
-bool shape_key_may_set_size(const struct cluster_shape *shape, uint32_t key);
+void shape_add_guard(struct cluster_shape *shape, struct guard guard);
 /* Returns how many of the first `voters` have this role. */
 uint32_t count_voters_with_role(const struct voter_roles *roles, uint64_t voters,
                                 enum voter_role role);

@@ -14,6 +14,20 @@ static const char *const accepted_names[SHAPE_PARTS] = {
 #define OVERRIDDEN "overridden"
 #define UNREAD "unread"
 
+/* --accept-change takes each of a subject's `names`. Messages give the first. */
+static const struct {
+    const char *names, *risk;
+} subjects[GATE_SUBJECTS] = {
+    [GATE_MEMBERS] = {"voters brokers redundancy", "leave the cluster with fewer members"},
+    [GATE_PLACEMENT] = {"placement podAntiAffinity zones", "put servers in one host or zone"},
+    [GATE_DISRUPTIONS] = {"disruptions PodDisruptionBudget terminationGracePeriodSeconds",
+                          "stop several servers at once, or one without warning"},
+    [GATE_DATA] = {"data-volume volumeClaimTemplates", "start a server without its data"},
+    [GATE_IDENTITY] = {"identity data-directory", "keep a server from using its data"},
+    [GATE_ROLES] = {"roles", "leave fewer servers that vote or hold data"},
+    [GATE_REPLICAS] = {"replicas", "leave fewer copies of some data"},
+    [GATE_ACKS] = {"acks min-isr", "acknowledge writes that can still be lost"}};
+
 /* ---- settings that are not simulated ---- */
 
 static const struct unapplied_setting *find_unapplied(const struct cluster_shape *shape,
@@ -101,11 +115,18 @@ static const struct other_key *find_other_key(const struct cluster_shape *shape,
     return NULL;
 }
 
+/* Keeps the end of a long path, which says most. */
+static void store_path(char stored[KEY_PATH_MAX], const char *path)
+{
+    size_t size = strlen(path), most = KEY_PATH_MAX - sizeof "...";
+    escape_into(stored, KEY_PATH_MAX, size > most ? str("...%s", path + size - most) : path);
+}
+
 void shape_add_other_key(struct cluster_shape *shape, const char *key, enum key_naming naming,
                          uint64_t hash)
 {
     struct other_key other = {.naming = naming};
-    escape_into(other.key, sizeof other.key, key);
+    store_path(other.key, key);
     const struct other_key *known = find_other_key(shape, other.key);
     if (shape->other_count == OTHER_KEYS_MAX - 1)
         other = (struct other_key){"further keys", NAMED_ALWAYS, 0};
@@ -120,22 +141,48 @@ static bool may_print_key(const struct other_key *key, const struct cluster_shap
            (key->naming == NAMED_IF_BOTH && find_other_key(other_file, key->key));
 }
 
-void shape_tally(struct cluster_shape *shape, struct key_tally new)
+void guard_set_path(struct guard *guard, const char *path)
 {
-    new.value &= UINT16_MAX; /* Baselines store it, so it must not identify a secret. */
-    for (struct key_tally *old = shape->tallies; old < shape->tallies + shape->tally_count; old++)
-        if (old->key == new.key && old->value == new.value && old->section == new.section &&
-            old->depth == new.depth) {
-            old->count++;
-            return;
-        }
-    if (shape->tally_count < TALLIES_MAX)
-        shape->tallies[shape->tally_count++] = new;
+    store_path(guard->path, path);
+}
+
+uint32_t guard_hash(const char *value)
+{
+    return (name_hash(value) & UINT16_MAX) + 1;
+}
+
+/* Returns guard_count if the shape lacks the guard. */
+static uint32_t find_guard(const struct cluster_shape *shape, const struct guard *like)
+{
+    uint32_t at = 0;
+    while (at < shape->guard_count &&
+           (shape->guards[at].id != like->id || shape->guards[at].subject != like->subject))
+        at++;
+    return at;
+}
+
+void shape_add_guard(struct cluster_shape *shape, struct guard guard)
+{
+    uint32_t at = find_guard(shape, &guard);
+    if (!guard.strength)
+        return;
+    if (at == GUARDS_MAX) {
+        shape_add_unread(shape, CAUSE_UNREAD, "one of too many keys to compare",
+                         (uint64_t)guard.id * (uint32_t)guard.strength);
+        return;
+    }
+    if (at == shape->guard_count)
+        shape->guards[shape->guard_count++] = guard;
+    else if (guard.kind != GUARD_SHARED && guard.kind != GUARD_NAME)
+        shape->guards[at].strength += guard.strength;
+    else
+        return;
+    shape->guards[at].count++;
 }
 
 /* ---- comparing two files: a is the original, b the changed one ---- */
 
-enum { OTHERS_SHOWN = 8 };
+enum { OTHERS_SHOWN = 8, PATHS_SHOWN = 3 };
 
 struct shape_pair {
     const struct cluster_shape *a, *b;
@@ -161,7 +208,8 @@ static bool begin_difference(struct shape_pair *pair, bool is_risk)
 static void add_way_to_accept(const struct shape_pair *pair, const char *name)
 {
     if (!pair->a->is_from_record)
-        text_add(pair->text, " (if intended, add --accept-change %s)", name);
+        text_add(pair->text, " (if intended, add --accept-change %.*s)", (int)strcspn(name, " "),
+                 name);
 }
 
 /* Returns true if the simulation does not use the file's count: the scenario overrides it, or it is
@@ -195,7 +243,7 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
      * servers are no safer than one. */
     bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
     /* It is no risk either if the new file says more than the old one did. */
-    bool is_clearer = (!old->state && !new->is_overridden && !new->is_contradiction) ||
+    bool is_clearer = (!old->state && !new->is_overridden &&new->state != SHAPE_UNREADABLE) ||
                       (new->state && !is_count_unused_in_simulation(new) && !old->is_overridden);
     bool only_joins_differently =
         old->is_join_list && new->is_join_list && !(old->value && new->value);
@@ -213,94 +261,98 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
         add_way_to_accept(pair, accepted_names[part]);
 }
 
-/* The occurrences of a tally's key. */
-struct key_counts {
-    uint32_t all, equal;                     /* at its depth: with any value, and with its value */
-    uint32_t at_least, same_here, less_here; /* by their number; "here" is its section */
-};
-
-static struct key_counts count_key(const struct cluster_shape *shape, const struct key_tally *like)
-{
-    struct key_counts counts = {0};
-    for (const struct key_tally *one = shape->tallies; one < shape->tallies + shape->tally_count;
-         one++)
-        if (one->key == like->key) {
-            uint32_t level = one->depth == like->depth ? one->count : 0U;
-            uint32_t here = one->section == like->section ? one->count : 0U;
-            counts.all += level;
-            counts.equal += one->value == like->value ? level : 0U;
-            counts.same_here += one->number == like->number ? here : 0U;
-            counts.less_here += one->number < like->number ? here : 0U;
-            counts.at_least += one->number >= like->number ? one->count : 0U;
-        }
-    return counts;
-}
-
 static const struct shape_count *servers_of_role(const struct cluster_shape *shape, size_t role)
 {
     return role == SHAPE_VOTERS ? shape_servers(shape) : &shape->facts[role];
 }
 
-bool shape_key_may_set_size(const struct cluster_shape *shape, uint32_t key)
+/* A file may repeat a setting for each server, so counts mean little if the size changes. */
+static bool has_same_size(const struct shape_pair *pair)
 {
-    for (size_t role = 0; role < SHAPE_ROLES; role++) {
-        uint32_t size = shape->facts[role].simulated;
-        bool is_read = servers_of_role(shape, role)->state == SHAPE_STATED &&
-                       shape->facts[role].state == SHAPE_STATED;
-        for (uint32_t i = 0; !is_read && i < shape->tally_count; i++) {
-            const struct key_tally *one = &shape->tallies[i];
-            if (one->key != key || size < 2)
-                continue;
-            const struct key_counts counts = count_key(shape, one);
-            if (one->number == size || counts.equal == size || counts.all == size)
-                return true;
-        }
-    }
-    return false;
+    bool same = true;
+    for (size_t role = 0; role < SHAPE_ROLES; role++)
+        same &= servers_of_role(pair->a, role)->value == servers_of_role(pair->b, role)->value;
+    return same;
 }
 
-/* Lists the keys whose number, length or occurrences fell from `size`. A key or value that
- * disappears everywhere, as an old image does, was changed for all servers alike. */
-static const char *list_shrunken_keys(const struct shape_pair *pair, uint32_t size)
-{
-    const struct cluster_shape *old = pair->a;
-    const char *unnamed =
-        old->tally_count == TALLIES_MAX ? "one of too many keys to compare" : NULL;
-    struct strs keys = {0};
-    for (const struct key_tally *one = old->tallies; one < old->tallies + old->tally_count; one++) {
-        const struct key_counts a = count_key(old, one), b = count_key(pair->b, one);
-        bool falls = (b.at_least < a.at_least && b.equal < a.equal) ||
-                     (b.same_here < a.same_here && b.less_here > a.less_here);
-        bool is_rarer = a.equal == size && b.equal && b.equal < size && (!one->number || falls);
-        if (!(one->number == size && falls) && !is_rarer &&
-            !(a.all == size && b.all && b.all < size))
-            continue;
-        for (uint32_t i = 0; i < old->other_count; i++)
-            if ((uint32_t)name_hash(old->others[i].key) == one->key &&
-                may_print_key(&old->others[i], pair->b) &&
-                !is_word_of(old->others[i].key, strs_join(keys, " ")))
-                strs_add(&keys, old->others[i].key);
-        unnamed = "a list or key";
-    }
-    return keys.count ? strs_and(strs_first(keys, OTHERS_SHOWN)) : unnamed;
-}
-
-/* If the number of servers was not read, anything of that size may be what sets it. */
-static void report_unread_size(struct shape_pair *pair, size_t role)
+/* Returns the simulated number of servers in this role, or 0 if the new files state it. */
+static int64_t unread_size(const struct shape_pair *pair, size_t role)
 {
     const struct shape_count *old = &pair->a->facts[role], *new = &pair->b->facts[role];
     bool is_read = new->state == SHAPE_STATED &&
                    (servers_of_role(pair->b, role)->state || !pair->a->groups.count);
-    if (old->simulated < 2 || is_read || pair->b->accepts_fact[role] ||
-        (new->state == SHAPE_DEFAULT &&new->value == old->simulated) ||
-        (old->state && stated_values_differ(old, new)))
+    return is_read || (new->state == SHAPE_DEFAULT &&new->value == old->simulated) ? 0
+                                                                                   : old->simulated;
+}
+
+static struct guard guard_like(const struct cluster_shape *shape, const struct guard *like)
+{
+    uint32_t at = find_guard(shape, like);
+    return at < shape->guard_count ? shape->guards[at] : (struct guard){.count = 1};
+}
+
+/* Returns true if the guard, which is either side's, has lost strength. */
+static bool is_weakened(const struct shape_pair *pair, const struct guard *guard)
+{
+    const struct guard a = guard_like(pair->a, guard), b = guard_like(pair->b, guard);
+    bool falls = has_same_size(pair)
+                     ? b.strength < a.strength
+                     : (int64_t)b.strength * a.count < (int64_t)a.strength * b.count;
+    if (guard->kind == GUARD_NAME) {
+        for (const struct guard *old = pair->a->guards;
+             !a.strength && old < pair->a->guards + pair->a->guard_count; old++)
+            if (old->family == guard->family && !guard_like(pair->b, old).strength)
+                return true;
+        return false;
+    }
+    for (size_t role = 0; guard->kind >= GUARD_SIZE && role < SHAPE_ROLES; role++) {
+        int64_t size = unread_size(pair, role);
+        size = size == 1 ? 3 : size; /* A Raft group of one says nothing about the servers. */
+        if (size && (guard->kind == GUARD_SIZE ? falls : a.strength >= size && b.strength < size))
+            return true;
+    }
+    return falls && guard->kind < GUARD_SIZE;
+}
+
+/* One server has nothing to be kept apart from, and data on an ephemeral disk is lost anyway. */
+static bool has_nothing_to_lose(const struct cluster_shape *old, enum gate_subject subject)
+{
+    if (subject == GATE_DATA)
+        return old->lose_disks[SHAPE_VOTERS].value &&
+               (old->lose_disks[SHAPE_BROKERS].value || !old->facts[SHAPE_BROKERS].simulated);
+    return (subject == GATE_PLACEMENT || subject == GATE_REPLICAS) &&
+           shape_servers(old)->value == 1 && shape_count_is_known(shape_servers(old)) &&
+           old->facts[SHAPE_BROKERS].value <= 1;
+}
+
+static void report_subject(struct shape_pair *pair, enum gate_subject subject)
+{
+    struct strs paths = {0};
+    for (size_t side = 0; side < 2; side++) {
+        const struct cluster_shape *shape = side ? pair->a : pair->b;
+        for (const struct guard *one = shape->guards; one < shape->guards + shape->guard_count;
+             one++)
+            if (one->subject == subject && is_weakened(pair, one) && (*one->path || !paths.count))
+                strs_add_once(&paths, *one->path ? one->path : "a key that the baseline had");
+    }
+    if (!paths.count || pair->b->accepts_subject[subject] ||
+        has_nothing_to_lose(pair->a, subject) || !begin_difference(pair, true))
         return;
-    const char *key = list_shrunken_keys(pair, old->simulated);
-    if (!key || !begin_difference(pair, true))
+    text_add(pair->text, "%s, whose change may %s", strs_and(strs_first(paths, PATHS_SHOWN)),
+             subjects[subject].risk);
+    add_way_to_accept(pair, subjects[subject].names);
+}
+
+/* A fact that both sides lack in the same way is no risk. */
+static void report_unknown(struct shape_pair *pair, const struct shape_count *old,
+                           const struct shape_count *new, enum gate_subject subject)
+{
+    if (new->state != SHAPE_UNREADABLE || (old->state == new->state && old->hash == new->hash) ||
+        pair->b->accepts_subject[subject] || !begin_difference(pair, true))
         return;
-    text_add(pair->text, "%s, which may now give fewer than %u %s", key, old->simulated,
-             shape_part_names[role]);
-    add_way_to_accept(pair, accepted_names[role]);
+    text_add(pair->text, "%s, which raftsim cannot read and which may %s",
+             *new->key ? new->key : "the size of a Raft group", subjects[subject].risk);
+    add_way_to_accept(pair, subjects[subject].names);
 }
 
 static const struct named_group *find_group(const struct shape_groups *groups, uint32_t hash)
@@ -324,14 +376,20 @@ static uint32_t count_fragile_groups(const struct shape_groups *groups)
     return count;
 }
 
-/* Only the smallest group is simulated. Unless it shrinks, reports the first other group that
- * tolerates fewer losses than before, or that is new and tolerates none. */
+/* Only the smallest group is simulated. Unless it shrinks, reports fewer servers, and the first
+ * other group that tolerates fewer losses than before, or that is new and tolerates none. */
 static void report_weaker_group(struct shape_pair *pair)
 {
     const struct shape_groups *a = &pair->a->groups, *b = &pair->b->groups;
     uint32_t before = pair->a->facts[SHAPE_VOTERS].simulated;
     if (pair->b->accepts_fact[SHAPE_VOTERS] || pair->b->facts[SHAPE_VOTERS].simulated < before)
         return;
+    if (a->servers.state == SHAPE_STATED && b->servers.state == SHAPE_STATED &&
+        b->servers.value < a->servers.value && begin_difference(pair, true)) {
+        text_add(pair->text, "%s (%u servers to %u)", b->servers.key, a->servers.value,
+                 b->servers.value);
+        add_way_to_accept(pair, accepted_names[SHAPE_VOTERS]);
+    }
     bool has_more_fragile = a->named_count && b->servers.value != 1 &&
                             count_fragile_groups(b) > count_fragile_groups(a);
     for (const struct named_group *new = b->named; new < b->named + b->named_count; new ++) {
@@ -436,15 +494,11 @@ static bool is_more_dangerous(const struct shape_pair *pair, const struct danger
     if (b->danger->when == DANGER_CHANGED) /* Moving data off an ephemeral disk is the fix. */
         return is_value_replaced(a, b) &&
                !(b->danger->is_derived && pair->a->lose_disks[SHAPE_VOTERS].value);
-    /* A file may repeat a setting for each server, so counts mean little if the size changes. */
-    bool same_size = true;
-    for (size_t role = 0; role < SHAPE_ROLES; role++)
-        same_size &= servers_of_role(pair->a, role)->value == servers_of_role(pair->b, role)->value;
+    bool same_size = has_same_size(pair);
     if (b->danger->when == DANGER_FIXED)
         return a->level != b->level || (same_size && a->number != b->number);
     if (b->danger->when == DANGER_REMOVED)
-        return (b->count < a->count && (same_size || !b->count)) ||
-               (b->level > a->level && b->count <= a->count);
+        return b->count < a->count && (same_size || !b->count);
     if (b->danger->by_default && is_lowered(a, b, pair->b->facts[SHAPE_VOTERS].value))
         return true;
     if (b->level == a->level)
@@ -510,8 +564,11 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
             report_danger(&pair, &a->dangers[i], &b->dangers[i]);
     for (size_t part = 0; part < SHAPE_PARTS; part++)
         report_size_difference(&pair, part);
-    for (size_t role = 0; role < SHAPE_ROLES; role++)
-        report_unread_size(&pair, role);
+    for (enum gate_subject subject = 0; subject < GATE_SUBJECTS; subject++)
+        report_subject(&pair, subject);
+    report_unknown(&pair, &a->groups.unknown, &b->groups.unknown, GATE_MEMBERS);
+    report_unknown(&pair, &a->roles.unread, &b->roles.unread, GATE_ROLES);
+    report_unknown(&pair, &a->acks, &b->acks, GATE_ACKS);
     report_weaker_group(&pair);
     for (uint32_t i = 0; i < a->unapplied_count; i++)
         report_overridden_difference(&pair, a->unapplied[i].key);
@@ -527,10 +584,10 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
     return pair.risks + pair.others + pair.unnamed;
 }
 
-static bool accept_if_named(struct suggestion *given, const char *name, bool *is_accepted)
+static bool accept_if_named(struct suggestion *given, const char *names, bool *is_accepted)
 {
-    bool is_named = is_word_of(given->word, name);
-    suggest_try(given, name);
+    bool is_named = is_word_of(given->word, names);
+    suggest_try(given, str("%.*s", (int)strcspn(names, " "), names));
     *is_accepted |= is_named;
     return is_named;
 }
@@ -545,6 +602,8 @@ bool shape_accept_change(struct cluster_shape *shape, const char *name, struct e
             accept_if_named(&given, shape->dangers[i].danger->name, &shape->dangers[i].is_accepted);
     for (size_t part = 0; part < SHAPE_PARTS; part++)
         known |= accept_if_named(&given, accepted_names[part], &shape->accepts_fact[part]);
+    for (size_t i = 0; i < GATE_SUBJECTS; i++)
+        known |= accept_if_named(&given, subjects[i].names, &shape->accepts_subject[i]);
     return known || refuse(error, "--accept-change: unknown dangerous setting '%.60s'%s", name,
                            suggest_hint(&given).text);
 }

@@ -10,11 +10,11 @@
 #include "sim/base/quantity.h"
 
 /* A dangerous setting's row has these numbers, and then its values. */
-enum { GUARD_ID, GUARD_LEVEL, GUARD_NUMBER, GUARD_COUNT, GUARD_VALUES };
+enum { ROW_ID, ROW_LEVEL, ROW_NUMBER, ROW_COUNT, ROW_VALUES };
 enum { FILES_DIGEST, FILES_READER, FILES_FOREIGN, FILES_LOSE_DISKS };
 
 struct row {
-    uint64_t at[GUARD_VALUES + DANGER_VALUES_MAX];
+    uint64_t at[ROW_VALUES + DANGER_VALUES_MAX];
 };
 
 /* Identifies a guard by its rule. A new name, alias or limit makes it a new guard. */
@@ -23,9 +23,12 @@ static uint64_t guard_id(const struct danger *danger)
     return name_hash(str("%s|%s|%d|%s|%s|%s|%" PRIu64 "|%" PRIu64 "|%d%d%d%d%d", danger->name,
                          JOIN("", danger->alias), (int)danger->when, JOIN("", danger->if_unset),
                          JOIN("", danger->also_default), JOIN("", danger->less_than), danger->limit,
-                         danger->by_default, danger->is_derived, danger->counts_servers,
-                         danger->of_pods, danger->of_topics, danger->is_duration));
+                         danger->by_default, danger->is_derived, danger->counts_servers, false,
+                         danger->of_topics, danger->is_duration));
 }
+
+#define FORMER_ANTI_AFFINITY name_hash("podAntiAffinity|topologySpreadConstraints|2||||0|0|00100")
+#define FORMER_BUDGET name_hash("PodDisruptionBudget||2||||0|0|10000")
 
 /* ---- writing ---- */
 
@@ -48,7 +51,7 @@ static void write_dangers(cJSON *table, const struct cluster_shape *shape)
         const struct danger_state *state = &shape->dangers[i];
         struct row row = {{guard_id(state->danger), state->level, state->number, state->count}};
         for (size_t k = 0; k < DANGER_VALUES_MAX; k++)
-            row.at[GUARD_VALUES + k] = state->values[k];
+            row.at[ROW_VALUES + k] = state->values[k];
         ADD_ITEM(table, row_to_json(row));
     }
 }
@@ -70,13 +73,15 @@ static void write_groups(cJSON *table, const struct shape_groups *groups)
         ADD_ROW(table, groups->named[i].hash, groups->named[i].size);
 }
 
-static void write_tallies(cJSON *table, const struct cluster_shape *shape)
+/* The first row describes the unknown facts, and each further row a guard. */
+static void write_guards(cJSON *table, const struct cluster_shape *shape)
 {
-    for (uint32_t i = 0; i < shape->tally_count; i++) {
-        const struct key_tally *one = &shape->tallies[i];
-        if (shape_key_may_set_size(shape, one->key))
-            ADD_ROW(table, one->key, one->value, one->section, one->number, one->depth, one->count);
-    }
+    ADD_ROW(table, shape->groups.unknown.state, shape->groups.unknown.hash,
+            shape->roles.unread.state, shape->roles.unread.hash, shape->acks.state,
+            shape->acks.hash);
+    for (const struct guard *one = shape->guards; one < shape->guards + shape->guard_count; one++)
+        ADD_ROW(table, one->subject, one->kind, one->id, one->family, one->count,
+                (uint32_t)one->strength);
 }
 
 /* The first row describes the pods, and each further row a kind of topics. */
@@ -97,7 +102,7 @@ cJSON *shape_to_record(const struct cluster_shape *shape)
     write_sizes(cJSON_AddArrayToObject(record, "sizes"), shape);
     if (shape->groups.smallest.state || shape->groups.count)
         write_groups(cJSON_AddArrayToObject(record, "groups"), &shape->groups);
-    write_tallies(cJSON_AddArrayToObject(record, "tallies"), shape);
+    write_guards(cJSON_AddArrayToObject(record, "subjects"), shape);
     cJSON *table = cJSON_AddArrayToObject(record, "unapplied");
     for (uint32_t i = 0; i < shape->unapplied_count; i++)
         ADD_ROW(table, name_hash(shape->unapplied[i].key), shape->unapplied[i].cause,
@@ -132,11 +137,10 @@ static const cJSON *first_row(const cJSON *record, const char *table)
     return cJSON_GetArrayItem(json_member(record, table), 0);
 }
 
-static const cJSON *find_guard(const cJSON *record, const struct danger *danger)
+static const cJSON *find_danger(const cJSON *record, uint64_t id)
 {
-    const uint64_t id = guard_id(danger);
     const cJSON *one = first_row(record, "dangers");
-    while (one && read_row(one).at[GUARD_ID] != id)
+    while (one && read_row(one).at[ROW_ID] != id)
         one = one->next;
     return one;
 }
@@ -145,16 +149,16 @@ static void read_dangers(struct cluster_shape *shape, const cJSON *record)
 {
     for (uint32_t i = 0; i < shape->danger_count; i++) {
         struct danger_state *state = &shape->dangers[i];
-        const cJSON *saved = find_guard(record, state->danger);
+        const cJSON *saved = find_danger(record, guard_id(state->danger));
         if (!saved)
             continue;
         const struct row row = read_row(saved);
         uint64_t most = state->danger->when == DANGER_CHANGED ? DANGER_VALUES_MAX : UINT32_MAX;
-        state->level = row.at[GUARD_LEVEL];
-        state->number = row.at[GUARD_NUMBER];
-        state->count = (uint32_t)min_u64(row.at[GUARD_COUNT], most);
+        state->level = row.at[ROW_LEVEL];
+        state->number = row.at[ROW_NUMBER];
+        state->count = (uint32_t)min_u64(row.at[ROW_COUNT], most);
         for (size_t k = 0; k < DANGER_VALUES_MAX; k++)
-            state->values[k] = (uint32_t)row.at[GUARD_VALUES + k];
+            state->values[k] = (uint32_t)row.at[ROW_VALUES + k];
     }
 }
 
@@ -171,14 +175,38 @@ static void read_sizes(struct cluster_shape *shape, const cJSON *record)
                                                   .is_join_list = row.at[5],
                                                   .hash = row.at[6]};
     }
-    shape->tally_count = 0;
-    for (one = first_row(record, "tallies"); one && shape->tally_count < TALLIES_MAX;
-         one = one->next) {
-        const struct row row = read_row(one);
-        shape->tallies[shape->tally_count++] =
-            (struct key_tally){(uint32_t)row.at[0], (uint32_t)row.at[1], (uint32_t)row.at[2],
-                               (uint16_t)row.at[3], (uint16_t)row.at[4], (uint16_t)row.at[5]};
+}
+
+static void read_guards(struct cluster_shape *shape, const cJSON *record)
+{
+    const cJSON *one = first_row(record, "subjects");
+    struct shape_count *unknown[] = {&shape->groups.unknown, &shape->roles.unread, &shape->acks};
+    struct row row = read_row(one);
+    for (size_t i = 0; i < countof(unknown); i++) {
+        unknown[i]->state = (enum shape_state)row.at[2 * i];
+        unknown[i]->hash = row.at[2 * i + 1];
     }
+    for (shape->guard_count = 0; (one = one->next) && shape->guard_count < GUARDS_MAX;) {
+        row = read_row(one);
+        shape->guards[shape->guard_count++] = (struct guard){(enum gate_subject)row.at[0],
+                                                             (enum guard_kind)row.at[1],
+                                                             (uint32_t)row.at[2],
+                                                             (uint32_t)row.at[3],
+                                                             (uint32_t)row.at[4],
+                                                             (int32_t)row.at[5],
+                                                             ""};
+    }
+}
+
+/* A baseline of 2.0 or before only counted the pods that had this protection. */
+static void read_former_protection(struct cluster_shape *shape, const cJSON *record, uint64_t id,
+                                   enum gate_subject subject)
+{
+    for (uint32_t i = 0; i < shape->guard_count; i++)
+        if (shape->guards[i].subject == subject && shape->guards[i].strength > 0)
+            return;
+    if (read_row(find_danger(record, id)).at[ROW_COUNT])
+        shape_add_guard(shape, (struct guard){.subject = subject, .strength = 1});
 }
 
 static void read_groups(struct shape_groups *groups, const cJSON *record)
@@ -283,6 +311,12 @@ struct cluster_shape *shape_from_record(const cJSON *record, bool trusts_sizes,
     shape->digest = files.at[FILES_DIGEST];
     shape->lose_disks[SHAPE_VOTERS].value = files.at[FILES_LOSE_DISKS] != 0;
     read_dangers(shape, record);
+    if (first_row(record, "subjects")) {
+        read_guards(shape, record);
+    } else {
+        read_former_protection(shape, record, FORMER_ANTI_AFFINITY, GATE_PLACEMENT);
+        read_former_protection(shape, record, FORMER_BUDGET, GATE_DISRUPTIONS);
+    }
     if (trusts_sizes || files.at[FILES_READER] == now->reader) {
         shape->is_foreign = files.at[FILES_FOREIGN];
         read_sizes(shape, record);
@@ -338,8 +372,11 @@ struct cluster_shape *shape_without_new_dangers(const cJSON *record,
     for (uint32_t i = 0; i < shape->danger_count; i++) {
         const struct danger *danger = shape->dangers[i].danger;
         /* No value of a DANGER_CHANGED setting is dangerous by itself. */
-        if (danger->when != DANGER_CHANGED && !find_guard(record, danger))
+        if (danger->when != DANGER_CHANGED && !find_danger(record, guard_id(danger)))
             shape->dangers[i] = (struct danger_state){.danger = danger};
     }
+    for (uint32_t i = 0; record && !first_row(record, "subjects") && i < shape->guard_count; i++)
+        if (shape->guards[i].strength < 0 && shape->guards[i].id == shape->guards[i].family)
+            shape->guards[i].strength = 0;
     return shape;
 }

@@ -7,6 +7,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/subjects.h"
 #include "sim/config/lookup/words.h"
 
 static const char *name_of_object(const struct entry *object)
@@ -153,16 +154,16 @@ static void record_unseen_variables(const struct outline_walk *walk, const struc
 
 /* ---- values that a later file replaces ---- */
 
-/* These keys hold further settings, or describe disks and disruption budgets. */
+/* These keys hold further settings, or describe disks and placement. */
 #define DEPLOYMENT_KEYS                                                                            \
-    "args command config dataStorage entrypoint extraArgs extraConfig extraEnvVars "               \
-    "maxUnavailable minAvailable persistence persistentVolume"
+    "affinity args command config dataStorage entrypoint extraArgs extraConfig extraEnvVars "      \
+    "persistence persistentVolume topologySpreadConstraints"
 
 static bool can_change_verdict(const struct outline_walk *walk, const struct cluster_shape *shape,
                                const char *key)
 {
     size_t prefix;
-    if (is_one_of(DEPLOYMENT_KEYS, key))
+    if (is_one_of(DEPLOYMENT_KEYS, key) || has_subject(key))
         return true;
     for (uint32_t i = 0; i < shape->danger_count; i++)
         if (ends_in_name(key, strlen(key), shape->dangers[i].danger->name, &prefix))
@@ -193,7 +194,7 @@ static void record_replaced_values(const struct outline_walk *walk, struct clust
         if (file->name != file->path && can_change_verdict(walk, shape, key))
             shape_add_unread(shape, CAUSE_MASKED, label, hash);
         else
-            shape_add_other_key(shape, key,
+            shape_add_other_key(shape, label,
                                 *word_of(old) || old->first ? NAMED_IF_BOTH : NAMED_NEVER, hash);
     }
 }

@@ -8,7 +8,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/config/lookup/dangers.h"
-#include "sim/config/lookup/group_sizes.h"
+#include "sim/config/lookup/subjects.h"
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/words.h"
 
@@ -23,23 +23,18 @@ static bool is_danger_in_effect(const struct resolver *resolver, const struct da
         danger->of_topics !=
             (scopes_find_enclosing(scopes, occurrence->scope, SCOPE_TOPIC) != NULL))
         return false;
-    const struct config_scope *object =
-        scopes_find_enclosing(scopes, occurrence->scope, SCOPE_OBJECT);
-    if (danger->of_pods && scopes->has_server && object && object->server < MAYBE_SERVER)
-        return false;
     /* An environment variable needs a prefix to stand for a setting of one word, such as "dev". */
     if (occurrence->form == FORM_KEY && !occurrence->prefix && !strpbrk(danger->name, "-_.") &&
-        !danger->of_pods && has_word(scopes->items[occurrence->scope].name, "env environment"))
+        has_word(scopes->items[occurrence->scope].name, "env environment"))
         return false;
-    return danger->of_pods ? !scopes_find_other_software(scopes, occurrence->scope, true)
-                           : !why_setting_is_for_other_program(resolver, occurrence);
+    return !why_setting_is_for_other_program(resolver, occurrence);
 }
 
 bool has_distinctive_danger(const struct resolver *resolver)
 {
     for (uint32_t k = 0; k < resolver->lookup->danger_count; k++) {
         const struct danger *danger = resolver->lookup->dangers[k];
-        if (danger->of_pods || danger->is_common_name || !strpbrk(danger->name, "-_."))
+        if (danger->is_common_name || !strpbrk(danger->name, "-_."))
             continue;
         for (size_t i = 0; i < resolver->walk->occurrence_count; i++) {
             struct occurrence occurrence = resolver->walk->occurrences[i];
@@ -183,46 +178,6 @@ static uint64_t hash_of_own_value(const struct occurrence *occurrence)
     return hash;
 }
 
-/* Returns the key's number, also from ${NAME:-3}, or the length of its list. A map or a string is a
- * list only if its name says so. Ansible's inventory has a line per host, or ranges like n[1:3]. */
-static uint64_t size_of_value(const struct occurrence *key)
-{
-    bool names_servers =
-        has_word(key->word, "brokers controllers controlplane controlplanes hosts ips masters "
-                            "members nodes peers planes servers voters");
-    const char *at = key->value ? key->value : "";
-    char *end;
-    uint64_t size = strtoull(strstr(at, ":-") ? strstr(at, ":-") + 2 : at, &end, 10), host_line = 0;
-    if (!strchr("}", *end))
-        for (size = 0; names_servers && *(at += strspn(at, ", \n")); at += strcspn(at, ", \n"))
-            size++;
-    for (const struct entry *item = key->items; item; item = item->next) {
-        const char *range = item->key ? item->key + strcspn(item->key, "[") : word_of(item->first);
-        uint64_t first = strtoull(range + (*range == '['), &end, 10);
-        if (*end == ':' && (item->key || item->line == host_line))
-            size += strtoull(end + 1, NULL, 10) - first;
-        if (item->line != host_line)
-            size += item->key ? names_servers
-                              : !is_flag(word_of(item)) && !is_assignment(word_of(item));
-        host_line = item->kind == ENTRY_UNPARSED ? item->line : host_line;
-    }
-    return size;
-}
-
-static void tally_key(const struct resolver *resolver, const struct occurrence *key)
-{
-    const struct config_scope *scopes = resolver->walk->scopes.items, *own = &scopes[key->scope];
-    struct key_tally tally = {.key = (uint32_t)name_hash(key->word), .count = 1};
-    tally.number = (uint16_t)min_u64(size_of_value(key), UINT16_MAX);
-    tally.value = (uint32_t)name_hash(key->value ? key->value : "") + tally.number;
-    tally.section = tally.number && own->name ? (uint32_t)name_hash(own->name) : 0;
-    for (uint32_t at = key->scope; at; at = scopes[at].parent)
-        tally.depth++;
-    if (own->kind != SCOPE_PROSE &&
-        (!resolver->lookup->shape.groups.count || may_count_servers(resolver->walk, key)))
-        shape_tally(&resolver->lookup->shape, tally);
-}
-
 /* A value of "=" may be the padding of Base64. */
 static enum key_naming naming_of(const struct outline_walk *walk, const struct occurrence *key)
 {
@@ -243,12 +198,15 @@ void record_unsimulated_settings(const struct resolver *resolver)
         if (is_source_of_shape(&lookup->shape, occurrence) ||
             record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX)
             continue;
-        tally_key(resolver, occurrence);
+        struct str_scope strings = str_scope_begin();
+        record_guards(walk, occurrence, &lookup->shape);
         uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
         if (value && !occurrence->in_value && !is_source_of_version(&lookup->images, occurrence) &&
             !is_identity_or_topic_size(&walk->scopes, occurrence))
-            shape_add_other_key(&lookup->shape, occurrence->word, naming_of(walk, occurrence),
-                                value);
+            shape_add_other_key(&lookup->shape,
+                                JOIN(".", path_of_scope(walk, occurrence->scope), occurrence->word),
+                                naming_of(walk, occurrence), value);
+        str_scope_end(strings);
         bool is_typo = find_misspelled_setting(walk, occurrence->word) != NULL;
         if ((is_typo || is_one_of(INCLUDE_KEYS, occurrence->word)) &&
             !scopes_find_other_software(&walk->scopes, occurrence->scope, false) &&

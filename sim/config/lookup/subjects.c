@@ -1,0 +1,365 @@
+#include "sim/config/lookup/subjects.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/quantity.h"
+#include "sim/base/str.h"
+#include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/words.h"
+
+#define VOLUME_KEYS "persistence persistentVolume dataStorage storage fileStore fileStorage pvc"
+#define UPDATES "Recreate / RollingUpdate * / OnDelete"
+#define WRITE_CONCERNS "0 / 1 / * / majority"
+#define SERVER_LISTS                                                                               \
+    "~brokers ~controllers ~controlplane ~controlplanes ~hosts ~ips ~masters ~members ~nodes "     \
+    "~peers ~planes ~routes ~seeds ~servers ~voters"
+/* The names of what runs or is stored beside the servers. */
+#define OTHER_PARTS                                                                                \
+    TOOL_WORDS " agents audit auth autoscaling backups bootstrap cache catalog cert certs "        \
+               "console cron csi dns external ingress job jobs log logging logs metrics mongos "   \
+               "monitor monitoring plugins probe provisioning resources secret sidecars snapshot " \
+               "snapshots telemetry test tests tiered tls tmp tolerations webhook workers"
+
+/* ---- whose key it is ---- */
+
+/* Returns NULL for an item of a list, an object or a command: their names are values. */
+static const char *key_of_scope(const struct config_scope *scope)
+{
+    if (scope->entry)
+        return scope->entry->key;
+    return scope->kind == SCOPE_SECTION || scope->kind == SCOPE_PROSE ? scope->name : NULL;
+}
+
+const char *path_of_scope(const struct outline_walk *walk, uint32_t index)
+{
+    const char *path = "";
+    for (; index && strlen(path) < KEY_PATH_MAX; index = walk->scopes.items[index].parent)
+        path = JOIN(".", key_of_scope(&walk->scopes.items[index]), path);
+    return path;
+}
+
+static bool is_within(const struct outline_walk *walk, uint32_t index, const char *keys)
+{
+    while (index && !is_one_of(keys, key_of_scope(&walk->scopes.items[index])))
+        index = walk->scopes.items[index].parent;
+    return index != 0;
+}
+
+static bool is_other_part(const struct outline_walk *walk, const struct config_scope *scope)
+{
+    const char *kind = entry_text(scope->entry, "kind");
+    const char *name = scope->kind == SCOPE_OBJECT
+                           ? entry_text(entry_member(scope->entry, "metadata"), "name")
+                           : scope->name;
+    if (scope->is_disabled || scope->name_kind == NAME_OF_OTHER_SYSTEM)
+        return true;
+    if (scope->kind == SCOPE_PROSE)
+        return !is_one_of("nodeSelector", name);
+    if (scope->kind == SCOPE_OBJECT && is_one_of(HELM_KINDS, kind))
+        return !section_path(walk, scope, false);
+    if (scope->kind == SCOPE_PROGRAM || is_one_of("Deployment StatefulSet DaemonSet", kind) ||
+        is_one_of("group", walk->scopes.items[scope->parent].name))
+        return !scope->holds_ours || has_word(name, TOOL_WORDS " console express");
+    if (scope->kind == SCOPE_OBJECT)
+        return has_word(kind, "backup certificate ingress job monitor route service user");
+    return has_word(name, OTHER_PARTS) && !(is_one_of("job", name) && scope->holds_ours);
+}
+
+bool describes_servers(const struct outline_walk *walk, uint32_t index)
+{
+    const struct config_scope *scopes = walk->scopes.items;
+    while (index && !scopes[index].server && !is_other_part(walk, &scopes[index]))
+        index = scopes[index].parent;
+    return !index || scopes[index].server > NO_SERVER;
+}
+
+struct guard guard_in_scope(const struct outline_walk *walk, uint32_t index,
+                            enum gate_subject subject, const char *key)
+{
+    /* Values may move into a HelmRelease, and one way to spread pods may replace another. */
+    static const char *const transparent =
+        "spec values valuesObject valuesContent helm source sources affinity podAntiAffinity "
+        "podAffinityTerm topologySpreadConstraints override statefulSet template";
+    struct guard guard = {.subject = subject};
+    guard_set_path(&guard, JOIN(".", path_of_scope(walk, index), key));
+    for (; index && subject < GATE_IDENTITY; index = walk->scopes.items[index].parent) {
+        const struct config_scope *scope = &walk->scopes.items[index];
+        const char *name = subject == GATE_MEMBERS && scope->kind == SCOPE_SECTION
+                               ? scope->name
+                               : key_of_scope(scope);
+        if (name && scope->kind != SCOPE_PROGRAM && !is_one_of(transparent, name) &&
+            !has_word(name, "scheduling") && !strchr(name, '/'))
+            guard.id = guard.id * 31 + (uint32_t)name_hash(name);
+    }
+    return guard;
+}
+
+/* ---- how safe a value is ---- */
+
+/* A key with its value, which is "none" if it is null and "true" if it is a section. */
+struct rated_key {
+    const struct occurrence *key;
+    const struct entry *section;
+    const char *value;
+    uint32_t servers;
+    const char *variant; /* set by a rating: keys are compared only if their variants are equal */
+};
+
+/* Returns the key's number, also from ${NAME:-3}, or the length of its list. A map or a string is a
+ * list only if `is_list`. Ansible's inventory has a line per host, or ranges like n[1:3]. */
+static int32_t size_of_value(const struct occurrence *key, bool is_list)
+{
+    const char *at = key->value ? key->value : "";
+    char *end;
+    uint64_t size = strtoull(strstr(at, ":-") ? strstr(at, ":-") + 2 : at, &end, 10), host_line = 0;
+    if (!strchr("}", *end))
+        for (size = 0; is_list && *(at += strspn(at, ", \n")); at += strcspn(at, ", \n"))
+            size++;
+    for (const struct entry *item = key->items; item; item = item->next) {
+        const char *range = item->key ? item->key + strcspn(item->key, "[") : word_of(item->first);
+        uint64_t first = strtoull(range + (*range == '['), &end, 10);
+        if (*end == ':' && (item->key || item->line == host_line))
+            size += strtoull(end + 1, NULL, 10) - first;
+        if (item->line != host_line)
+            size += item->key ? is_list : !is_flag(word_of(item)) && !is_assignment(word_of(item));
+        host_line = item->kind == ENTRY_UNPARSED ? item->line : host_line;
+    }
+    return (int32_t)min_u64(size, VOTER_ROLES_MAX);
+}
+
+static int32_t rate_length(struct rated_key *rated)
+{
+    return size_of_value(rated->key, false);
+}
+
+/* Returns the entry of `names` that the word ends in, or NULL. An entry that is marked with ~ may
+ * be any part of the word. */
+static const char *find_name(const char *names, const char *word, bool is_whole)
+{
+    for (size_t size, prefix; *names; names += size + (names[size] == ' ')) {
+        char name[40] = "";
+        size = strcspn(names, " ");
+        memcpy(name, names, size);
+        if (*name == '~' ? has_word(word, name + 1)
+                         : ends_in_name(word, strlen(word), name, &prefix) && !(is_whole && prefix))
+            return str("%s", name + (*name == '~'));
+    }
+    return NULL;
+}
+
+static int32_t rate_count(struct rated_key *rated)
+{
+    return size_of_value(rated->key, find_name(SERVER_LISTS, rated->key->word, false) != NULL);
+}
+
+static int32_t rate_role(struct rated_key *rated)
+{
+    rated->variant = rated->key->items ? word_of(rated->key->items) : rated->value;
+    return !is_one_of("false worker agent", rated->variant);
+}
+
+/* Fewer than three copies may be less than the default. Three or more may be more. */
+static int32_t rate_copies(struct rated_key *rated)
+{
+    int32_t copies = size_of_value(rated->key, false);
+    if (is_one_of("-1 none empty true", rated->value))
+        return 0;
+    if (copies || is_one_of("0", rated->value))
+        return copies > 2 ? copies - 2 : copies - 3;
+    rated->variant = rated->value;
+    return -1;
+}
+
+/* It is a hazard if more than one server may be down. For Swarm and Nomad, 0 means all. */
+static int32_t rate_outage(struct rated_key *rated)
+{
+    char *end;
+    int64_t servers = rated->servers,
+            down = (int64_t)min_u64(strtoull(rated->value, &end, 10), 100);
+    if (end == rated->value)
+        return 0;
+    down = *end == '%' ? (down * servers + 99) / 100 : down;
+    if (has_word(rated->key->word, "min"))
+        down = servers - down;
+    else if (!down && !has_word(rated->key->word, "unavailable"))
+        down = servers;
+    return down > 1 ? (int32_t)(1 - down) : 0;
+}
+
+/* It is a hazard if a rule allows fewer than three hosts or zones. */
+static int32_t rate_pin(struct rated_key *rated)
+{
+    static const char *const places = "datacenter hostname id unique zone";
+    for (const struct entry *item = rated->key->items; item; item = item->next)
+        if (has_word(word_of(item), places) && strstr(word_of(item), "=="))
+            rated->variant = word_of(item);
+    const struct entry *values = entry_member(rated->section, "values value");
+    if (!values || !has_word(rated->value, places) ||
+        has_word(entry_text(rated->section, "operator type"), "not soft distinct regexp any") ||
+        is_one_of("!=", entry_text(rated->section, "operator")))
+        return -(rated->variant != NULL);
+    int32_t count = size_of_value(&(struct occurrence){.items = values->first}, false);
+    return count < 3 ? count + !count - 3 : 0;
+}
+
+static int32_t rate_data_mounts(struct rated_key *rated)
+{
+    for (const struct entry *item = rated->key->items; item; item = item->next)
+        if (has_word(word_of(item), "data"))
+            rated->variant = word_of(item);
+    return rated->variant != NULL;
+}
+
+static int32_t rate_write_concern(struct rated_key *rated)
+{
+    const char *option = strstr(rated->value, "?w=");
+    option = option ? option : strstr(rated->value, "&w=");
+    if (!option || !starts_with(rated->value, "mongodb"))
+        return 0;
+    return option[3] == 'm' ? 1 : option[3] == '0' ? -2 : -1;
+}
+
+/* ---- the table ---- */
+
+struct key_rule {
+    enum gate_subject subject;
+    const char *names;  /* see find_name */
+    const char *within; /* if set, one of these sections encloses the key, which has no prefix */
+    /* The known values, from the least safe to the safest. "*" is the value of an omitted key. */
+    const char *order;
+    /* What any other value must not do. */
+    enum {
+        FIX,     /* come, go or change */
+        KEEP,    /* go or change */
+        AVOID,   /* come or change */
+        REPLACE, /* change */
+        EXIST,   /* go */
+        IGNORE
+    } otherwise;
+    int32_t (*rate)(struct rated_key *rated); /* gives the strength, in place of `order` */
+    enum guard_kind kind;
+};
+
+static const struct key_rule rules[] = {
+#include "sim/config/lookup/subjects.def"
+};
+
+/* Returns the value's step in `order`, or -1. */
+static int32_t step_of(const char *order, const char *value)
+{
+    for (int32_t step = 0; order; step++) {
+        const char *end = strchr(order, '/');
+        if (is_one_of(str("%.*s", end ? (int)(end - order) : (int)strlen(order), order), value))
+            return *value ? step : -1;
+        order = end ? end + 2 : NULL;
+    }
+    return -1;
+}
+
+static const char *value_of(const struct occurrence *key)
+{
+    const char *value = key->value;
+    for (const struct entry *item = key->items; item; item = item->next)
+        if (is_one_of("enabled create", item->key))
+            value = word_of(item);
+    if (!value)
+        return key->items || key->form == FORM_FLAG ? "true" : "empty";
+    return !*value || is_one_of("null ~", value) ? "none" : value;
+}
+
+static void apply_rule(const struct key_rule *rule, struct rated_key rated, struct guard guard,
+                       struct cluster_shape *shape)
+{
+    int32_t step = step_of(rule->order, rated.value);
+    guard.kind = rule->kind;
+    guard.family = guard.id;
+    if (rule->rate || step >= 0) {
+        guard.strength = rule->rate ? rule->rate(&rated) : step - step_of(rule->order, "*");
+        guard.id += rated.variant ? guard_hash(rated.variant) : 0;
+        shape_add_guard(shape, guard);
+        return;
+    }
+    if (rule->otherwise == IGNORE || is_one_of("none empty", rated.value))
+        return;
+    guard.id += rule->otherwise == EXIST ? 0 : guard_hash(rated.value);
+    if (rule->otherwise == REPLACE || guard.subject >= GATE_IDENTITY)
+        guard.kind = rule->otherwise == REPLACE ? GUARD_NAME : GUARD_SHARED;
+    guard.strength = rule->otherwise == AVOID ? -1 : 1;
+    shape_add_guard(shape, guard);
+    guard.id = ~guard.id;
+    guard.strength = -(rule->otherwise == FIX);
+    shape_add_guard(shape, guard);
+}
+
+/* Returns true if the key is simulated or compared as a fact of the cluster. */
+static bool is_read_as_fact(const struct outline_walk *walk, const struct cluster_shape *shape,
+                            const struct occurrence *key)
+{
+    for (size_t role = 0; role < SHAPE_ROLES; role++)
+        if (shape->together[role].value > 1 && shape->together[role].line == key->line &&
+            strcmp(shape->together[role].key, key->word) == 0)
+            return true;
+    for (const struct clue *clue = walk->clues; clue && clue < walk->clues + walk->clue_count;
+         clue++)
+        if (clue->occurrence.word == key->word && !clue->is_ignored &&
+            clue->key->kind != CLUE_JOIN && clue->key->kind != CLUE_SERVER)
+            return true;
+    return false;
+}
+
+static bool is_key_of_subject(const struct outline_walk *walk, const struct occurrence *key,
+                              enum gate_subject subject)
+{
+    const struct config_scope *scope = &walk->scopes.items[key->scope];
+    if (subject == GATE_ACKS) /* Clients choose them too. */
+        return scope->kind != SCOPE_PROSE && !scopes_is_switched_off(&walk->scopes, key->scope);
+    if (scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_TOPIC) ||
+        is_companion_tool_name(walk->program, key->word) ||
+        (subject < GATE_IDENTITY && has_word(key->word, OTHER_PARTS)) ||
+        is_one_of("configMap secret", entry_text(scope->entry, "type")) ||
+        is_within(walk, key->scope, "preferredDuringSchedulingIgnoredDuringExecution"))
+        return false;
+    /* The top level of an application's chart describes the application. */
+    bool is_of_pods = subject > GATE_MEMBERS && subject < GATE_IDENTITY;
+    return describes_servers(walk, key->scope) &&
+           !(is_of_pods && walk->program && !key->in_own_file && key->form == FORM_KEY &&
+             !section_path(walk, scope, false));
+}
+
+bool has_subject(const char *key)
+{
+    for (const struct key_rule *rule = rules; rule < rules + countof(rules); rule++)
+        if (!rule->within && rule->otherwise != IGNORE && rule->kind != GUARD_COUNT &&
+            find_name(rule->names, key, false))
+            return true;
+    return false;
+}
+
+void record_guards(const struct outline_walk *walk, const struct occurrence *key,
+                   struct cluster_shape *shape)
+{
+    bool is_inventory = walk->program && is_one_of(walk->program->words, key->word) && key->items;
+    for (const struct key_rule *rule = rules; rule < rules + countof(rules); rule++) {
+        const char *name = find_name(rule->names, key->word, rule->within != NULL);
+        name = is_inventory && rule->rate == rate_count ? key->word : name;
+        if (!name || (rule->within && !is_within(walk, key->scope, rule->within)) ||
+            !is_key_of_subject(walk, key, rule->subject) || is_read_as_fact(walk, shape, key))
+            continue;
+        /* The rest of a word inside another value may be part of a secret. */
+        const char *word = key->in_value || key->may_be_value ? name : key->word;
+        struct guard guard = guard_in_scope(walk, key->scope, rule->subject, word);
+        guard.id *= rule->kind == GUARD_SHARED ? 0 : 31;
+        guard.id += (uint32_t)name_hash(rule->rate ? key->word : name);
+        uint32_t servers = shape_servers(shape)->value;
+        struct rated_key rated = {.key = key,
+                                  .section = walk->scopes.items[key->scope].entry,
+                                  .value = value_of(key),
+                                  .servers = servers ? servers : 3};
+        apply_rule(rule, rated, guard, shape);
+        if (rule->rate || rule->otherwise != IGNORE)
+            return;
+    }
+}

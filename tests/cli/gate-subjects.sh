@@ -1,0 +1,122 @@
+# Tests that the gate stops a change to one of its subjects unless the change is known to be safer.
+. tests/cli/lib/deployments.sh
+
+# Writes the file that later rows edit. Arguments: preset with flags, file name, its lines.
+begin() { read -ra system <<<"$1" && file=$2 && printf '%s\n' "${@:3}" >"old.$file"; }
+gate() { "$program" compare --preset "${system[@]}" --settings "$1.$file" --settings "$2.$file" --runs 1 --jobs 1 --only crash "${@:3}"; }
+# Reads rows of a name, a claim and a sed script. The edit stops the gate, which asks to accept that name. With "-" it
+# passes. With "+" before the name, the opposite edit passes.
+edits()
+{
+    while IFS='|' read -r name claim script; do
+        sed "$script" "old.$file" >"new.$file"
+        if [ "$name" = - ]; then
+            expect "$claim passes" 0 gate old new
+            continue
+        fi
+        expect "$claim is undecided" 6 gate old new
+        tells "  as a change of ${name#+}" "--accept-change ${name#+})"
+        if [ "$name" != "${name#+}" ]; then expect "  but the opposite passes" 0 gate new old; fi
+    done
+}
+required=requiredDuringSchedulingIgnoredDuringExecution
+preferred=preferredDuringSchedulingIgnoredDuringExecution
+term='{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {tier: db}}}'
+
+begin etcd yaml 'kind: StatefulSet' 'metadata: {name: etcd, namespace: main}' 'spec:' ' replicas: 3' ' selector: {}' \
+    ' updateStrategy: {type: RollingUpdate}' ' persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain}' \
+    ' volumeClaimTemplates: [{metadata: {name: state}, spec: {storageClassName: fast, resources: {requests: {storage: 8Gi}}}}]' \
+    ' template:' '  metadata: {labels: {tier: db}}' '  spec:' "   affinity: {podAntiAffinity: {$required: [$term]}}" \
+    '   topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}]' \
+    '   nodeSelector: {disk: ssd}' \
+    '   containers: [{name: etcd, image: etcd, args: [--initial-cluster-token=one], volumeMounts: [{name: state, mountPath: /srv}]}]' \
+    '--- {kind: PodDisruptionBudget, spec: {selector: {matchLabels: {tier: db}}, maxUnavailable: 1}}' \
+    "--- {kind: Deployment, metadata: {name: etcd-ui}, spec: {replicas: 3, template: {spec: {affinity: {podAntiAffinity: {$required: [$term]}}}}}}"
+edits <<ROWS
++placement|an optional anti-affinity|/^   affinity/s#$required: .*#$preferred: [{weight: 100, podAffinityTerm: $term}]}}#
+placement|an anti-affinity that selects other pods|/^   affinity/s/db/web/
+placement|an anti-affinity that becomes an affinity|/^   affinity/s/Anti//
++placement|an optional spread|s/DoNotSchedule/ScheduleAnyway/
++placement|a larger skew|s/maxSkew: 1/maxSkew: 3/
++placement|a selector for one zone|s,disk: ssd,topology.kubernetes.io/zone: a,
++disruptions|a deleted budget|/Budget/d
++disruptions|an update of all pods at once|s/type: RollingUpdate/&, rollingUpdate: {maxUnavailable: 100%}/
++disruptions|a grace period of 0|s/^   nodeSelector/   terminationGracePeriodSeconds: 0\n&/
++data-volume|deleting claims with their owner|s/Retain/Delete/
+data-volume|a renamed StatefulSet|2s/etcd/etcd-a/
+data-volume|another namespace|s/main/other/
+data-volume|a renamed claim|s/state/disk/
+identity|another cluster token|s/=one/=two/
+-|a namespace that is left to Kustomize|s/, namespace: main//
+-|a new label on pods and selectors alike|s/tier: db/part: store/
+-|a volume's size and class|s/8Gi/4Gi/; s/fast/slow/
+-|a selector for a kind of host, with a toleration|s/disk: ssd}/pool: big}\n   tolerations: [{key: zone, value: a}]/
+-|the same budget as a minimum|s/maxUnavailable: 1/minAvailable: 2/
+-|a change to the pods of a UI|/etcd-ui/s/replicas: 3.*/replicas: 1}}/
+ROWS
+sed '/^   affinity/d; /Budget/d' old.yaml >new.yaml
+expect "the former names accept a change" 0 gate old new --accept-change podAntiAffinity --accept-change PodDisruptionBudget
+expect "  but only of their own subject" 6 gate old new --accept-change placement
+sed 's/fast/slow/' old.yaml >new.yaml
+gate old new >out
+tells "another key is listed by its path" spec.volumeClaimTemplates.spec.storageClassName
+
+begin etcd yaml 'kind: HelmRelease' 'metadata: {name: etcd}' 'spec:' ' chart: {spec: {chart: etcd, version: 9.0.0}}' ' values:' \
+    '  replicaCount: 3' '  podAntiAffinityPreset: hard' '  pdb: {create: true}' '  persistence: {size: 8Gi}' \
+    '  metrics: {enabled: true, podAntiAffinityPreset: hard}'
+edits <<'ROWS'
++placement|a chart's soft anti-affinity|s/^\(  podAnti.*\)hard/\1soft/
++disruptions|a chart without its budget|s/create: true/create: false/
+data-volume|an existing claim|s/size: 8Gi/existingClaim: old/
+data-volume|another name for a chart's objects|$a\  fullnameOverride: store
+data-volume|another release name|$a\ releaseName: store
+-|stating the release's name|$a\ releaseName: etcd
+-|a chart's version and its exporter|s/9.0.0/9.1.0/; /metrics/s/hard/soft/
+ROWS
+
+begin vault yaml 'server:' ' ha: {enabled: true, replicas: 3, raft: {enabled: true}}' ' auditStorage: {enabled: true}' \
+    ' affinity: |' "  podAntiAffinity: {$required: [$term]}" 'injector: {replicas: 3, affinity: ""}'
+edits <<ROWS
++placement|an optional anti-affinity in a string|s#$required: .*#$preferred: [{weight: 1, podAffinityTerm: $term}]}#
++disruptions|Vault without its budget|s/replicas: 3, raft/disruptionBudget: {enabled: false}, &/
+-|a change to Vault's injector and audit log|/injector/s/3/1/; /audit/s/true/false/
+ROWS
+
+begin kraft yaml 'kind: KafkaNodePool' 'metadata: {name: pool}' 'spec: {replicas: 3, roles: [controller, broker],' \
+    ' storage: {type: jbod, volumes: [{id: 0, type: persistent-claim, size: 9Gi, deleteClaim: false}]}}' \
+    '--- {kind: Kafka, metadata: {name: bus}, spec: {kafka: {config: {default.replication.factor: 3,' \
+    ' share.coordinator.state.topic.replication.factor: 3}}}}' \
+    '--- {kind: ConfigMap, metadata: {name: shop}, data: {ORDER_ACKS: all}}'
+edits <<'ROWS'
++data-volume|deleting an operator's claims|s/deleteClaim: false/deleteClaim: true/
+data-volume|another ID for a volume|s/id: 0/id: 1/
+data-volume|a renamed Kafka resource|s/bus/tram/
++replicas|fewer replicas of an internal topic|/share/s/3/1/
++acks|any weaker acks|s/ACKS: all/ACKS: "1"/
+-|a second volume|s/}]}}/}, {id: 1, type: persistent-claim, size: 1Gi}]}}/
+ROWS
+
+begin 'mongodb --nodes 3' yaml 'services:' ' a: {image: mongo, environment: [MONGODB_REPLICA_SET_MODE=secondary],' \
+    '  deploy: {placement: {max_replicas_per_node: 1}, update_config: {parallelism: 1}}}' \
+    ' shop: {image: shop, environment: {DB_URL: "mongodb://a/?w=majority"}}'
+edits <<'ROWS'
++acks|a weaker write concern in an address|s/=majority/=1/
++placement|Swarm without a limit per host|s/max_replicas_per_node: 1//
++placement|a constraint to one host|s/max_replicas/constraints: [node.hostname == big], &/
++disruptions|an update of all tasks at once|s/parallelism: 1/parallelism: 0/
+ROWS
+sed s/secondary/arbiter/ old.yaml >new.yaml
+gate old new >out
+holds "a member that becomes an arbiter does not pass" test $? != 0
+
+begin 'etcd --nodes 3' nomad 'job "etcd" {' ' group "etcd" {' '  count = 3' '  constraint { distinct_hosts = true }' \
+    '  spread { attribute = "meta.rack" }' '  update { max_parallel = 1 }' '  ephemeral_disk { sticky = true }' \
+    '  volume "data" { source = "one" }' '  task "etcd" {' '   config { image = "etcd:v3.6.1" }' '   resources { cpu = 3 }' '  }' ' }' '}'
+edits <<'ROWS'
++placement|a job without distinct hosts|/distinct/d
++placement|a job without its spread|/spread/d
++disruptions|a parallel update|s/parallel = 1/parallel = 3/
++data-volume|a disk that is not sticky|s/sticky = true/sticky = false/
+data-volume|another host volume|s/one/two/
+-|a task's resources|s/cpu = 3/cpu = 1/
+ROWS
