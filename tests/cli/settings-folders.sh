@@ -34,11 +34,11 @@ printf 'replicaCount: 1\npersistence: {enabled: false, size: 1Gi}\n' >chart/valu
 printf 'replicaCount: 5\npersistence: {size: 9Gi}\n' >chart/values-live.yaml
 mkdir chart/tests
 echo 'replicaCount: 2' >chart/tests/override.yaml
-reads "other values override values.yaml" etcd chart "5 voters (replicaCount, values-live.yaml:1)"
-holds "  key by key" complained "lose their disks (persistence, values.yaml:2)"
+reads "other values override values.yaml" etcd chart "voters  *5  *read: replicaCount, values-live.yaml:1"
+holds "  key by key" complained "ephemeral  *read: persistence, values.yaml:2"
 echo 'replicaCount: 3' >chart/values-trial.yaml
 refused "two environments in one folder are refused" "neither file overrides" new --preset etcd --settings chart
-reads "repeated --settings gives the order" etcd chart/values-trial.yaml "5 voters" --settings chart/values-live.yaml
+reads "repeated --settings gives the order" etcd chart/values-trial.yaml "voters  *5  *read" --settings chart/values-live.yaml
 expect "test takes repeated --settings" 1 "$program" test --preset etcd --runs 1 --only crash --format json \
     --settings chart/values-live.yaml --settings chart/values.yaml --storage persistent --together 1
 tells "  and its commands repeat the flags" "--settings chart/values.yaml --together 1 --storage persistent"
@@ -50,12 +50,12 @@ echo 'min.insync.replicas=2' >first.properties
 echo 'min.insync.replicas=1' >second.properties
 refused "a later properties file may be another broker's, so it overrides nothing" "is 1 here, but 2 on" \
     new --preset kraft --settings first.properties --settings second.properties
-reads "servers are counted by their files" kraft brokers "4 brokers (node.id, 1.properties:1)"
+reads "servers are counted by their files" kraft brokers "brokers  *4  *read: node.id, 1.properties:1"
 
 echo '{kind: KafkaNodePool, metadata: {name: all}, spec: {replicas: 5, roles: [broker, controller]}}' >operator/pool.yaml
 echo '{kind: Kafka, metadata: {name: k}, spec: {kafka: {listeners: []}}}' >operator/cluster.yaml
 echo '{kind: KafkaTopic, metadata: {name: mail}, spec: {replicas: 2}}' >operator/mail.yaml
-reads "an operator's resources form one cluster" kraft operator "topic mail: 2 replicas (replicas, mail.yaml:1)"
-holds "  with Kafka's default factor" complained "1 replica (default.replication.factor is not set)"
+reads "an operator's resources form one cluster" kraft operator "replicas, mail.yaml:1"
+holds "  with Kafka's default factor" complained "replicas  *1 .*default.replication.factor is not set"
 echo '{kind: KafkaNodePool, metadata: {name: all}, spec: {replicas: 3}}' >operator/patch.yaml
-reads "a patch changes the resource of its name" kraft operator "3 brokers (replicas, patch.yaml:1)"
+reads "a patch changes the resource of its name" kraft operator "brokers  *3  *read: replicas, patch.yaml:1"

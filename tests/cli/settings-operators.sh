@@ -67,7 +67,7 @@ remove "  but the operator supplies a preferred one" 0 "$(spread ScheduleAnyway)
 rabbits 'replicas: 3' 'annotations: {rabbitmq.com/disable-default-topology-spread-constraints: "true"}' >unspread.yaml
 expect "  unless that is turned off" 6 gate rabbitmq three.yaml unspread.yaml
 rabbits "replicas: 3, $(pod 'nodeName: host1')" >pinned.yaml
-reads "an override can pin the pods to one host" rabbitmq pinned.yaml "3 voters can go down together"
+reads "an override can pin the pods to one host" rabbitmq pinned.yaml "down at once  *3 voters"
 
 # Prints a cluster of three with a disruption budget. Arguments: the budget's limit.
 with_budget()
@@ -80,7 +80,7 @@ with_budget 'minAvailable: 2' >budget.yaml
 with_budget 'minAvailable: 1' >loose.yaml
 expect "adding a disruption budget passes" 0 gate rabbitmq three.yaml budget.yaml --strict
 expect "removing it is undecided" 6 gate rabbitmq budget.yaml three.yaml
-reads "a loose budget lets two pods go down" rabbitmq loose.yaml "2 voters can go down together"
+reads "a loose budget lets two pods go down" rabbitmq loose.yaml "down at once  *2 voters"
 
 # ---- CockroachDB ----
 

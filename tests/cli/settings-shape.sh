@@ -54,4 +54,4 @@ printf 'process.roles=broker\nlog.dirs=/a\n' >server.properties
 plan own '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.0", "settings": "server.properties"}},
     "topics": [{"name": "a", "partitions": 2}]}'
 expect "a broker's file may omit the replication factor" 0 "$program" run own.json -v
-tells "the scenario's topic then keeps its three replicas, with a note" "a (2 partitions, RF 3" "but the scenario has 3"
+tells "the scenario's topic then has Kafka's default of one replica" "a (2 partitions, RF 1"

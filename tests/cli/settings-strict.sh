@@ -63,7 +63,7 @@ echo 'run --initial-cluster "a=http://a:2380' >cluster/start.sh
 refused "  and a script in a folder" "start.sh:1:23" new --preset etcd --settings cluster --nodes 3
 rm cluster/start.sh
 echo 'election-timeout: 9000' | gzip | tee cluster/etcd.log.gz >cluster/etcd.yaml.bak.gz
-reads "a folder's backups and logs are skipped in gzip too" etcd cluster "(read etcd.yaml): election-timeout = 2000 (etcd.yaml:1)$"
+reads "a folder's backups and logs are skipped in gzip too" etcd cluster "(read etcd.yaml): election-timeout = 2000 (etcd.yaml:1); skipped etcd.yaml.bak.gz$"
 
 # ---- tolerant syntaxes: preset, file, lines ----
 while IFS='|' read -r preset name first second; do

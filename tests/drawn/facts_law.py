@@ -64,7 +64,7 @@ def chosen_files(case: Case) -> Files:
 def differences(case: Case, edited: Files) -> Iterator[str]:
     require(edited != chosen_files(case))
     before = facts(case, "before", chosen_files(case))
-    require(before[0] == "status 0")
+    require(before[0] == "status 0" or edited.keys() == chosen_files(case).keys())  # A folder may skip a file that is refused.
     if changed := [line.strip()[:80] for line in sorted(set(before) ^ set(facts(case, "after", edited)))]:
         yield f"{SETS[case.seed % len(SETS)][0]}: {changed[:4]}"
 

@@ -66,7 +66,8 @@ static enum file_relevance relevance_of_clue(const struct clue *clue)
         clue->key->kind == CLUE_HA_CHART || clue->key->kind == CLUE_CLUSTERED)
         return FILE_UNKNOWN;
     /* Much other software has keys of one word, such as "server" or "listeners". */
-    if (key->in_own_file || strpbrk(key->word, "-_."))
+    if (key->in_own_file || (clue->key->kind == CLUE_MEMBERS && entry_member(key->items, "host")) ||
+        strpbrk(key->word, "-_."))
         return FILE_OF_SYSTEM;
     return clue->key->paths || is_one_of("true", key->value) ? FILE_PLAUSIBLE : FILE_UNKNOWN;
 }

@@ -412,7 +412,8 @@ static bool runs_server(const struct outline_walk *walk, const struct config_sco
     const struct entry *command = entry_member(container->entry, "entrypoint");
     command = command ? command : entry_member(container->entry, "command args");
     const char *first = word_of(command && command->first ? command->first : command);
-    bool runs = !command || is_flag(first) || is_among("server start", first, name_size(first));
+    const char *verbs = is_one_of("server", walk->program->role) ? "agent server" : "server start";
+    bool runs = !command || is_flag(first) || is_among(verbs, first, name_size(first));
     for (size_t i = 0; container->has_our_image && !runs && i < walk->list_count; i++) {
         const struct word_list *list = &walk->lists[i];
         const struct config_scope *scope = &walk->scopes.items[list->scope];
@@ -421,8 +422,7 @@ static bool runs_server(const struct outline_walk *walk, const struct config_sco
             continue;
         const struct entry *program = program_word(walk->programs, walk->program, list->words);
         const char *next = word_of(program ? program->next : NULL);
-        runs = has_word(scope->name, "server") || is_one_of("server start", next) ||
-               flag_value(list->words, "-server") ||
+        runs = has_word(scope->name, "server") || is_one_of(verbs, next) ||
                (is_one_of("etcd rqlited", scope->name) && !scope->node_group);
     }
     return runs && container->has_our_image;
@@ -450,9 +450,10 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
     bool is_tool = has_word(name, TOOL_WORDS) || is_companion_tool_name(walk->program, name);
     if (settings->is_client || command_has_word(entry, "grpc-proxy gateway"))
         return NO_SERVER;
-    /* HashiCorp's servers are configured by files, and one of them may only unseal the others. */
+    /* An agent's role may be in a file that is not given, and one Vault may only unseal the others.
+     */
     bool may_be_helper = is_one_of("server", walk->program->role) ||
-                         (walk->program->syntax == SYNTAX_HCL && is_tool && !stateful);
+                         (has_word(name, "transit unseal unsealer") && !stateful);
     if (runs_server(walk, scope) && (settings->is_server || !may_be_helper))
         return SERVER;
     if (settings->is_server)

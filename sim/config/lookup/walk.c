@@ -562,32 +562,38 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
 
 /* ---- enclosing sections, containers and nodes ---- */
 
-/* Returns the chart that a release or one of its sources names, or NULL. */
-static const char *chart_of(const struct entry *source)
+/* Returns the chart that a release, a source or a repository names. The path of a chart in Git
+ * counts only if it names the system. Returns NULL if there is none. */
+static const char *chart_of(const struct program *program, const struct entry *source)
 {
-    const struct entry *chart = entry_member(source, "chart");
-    const char *name = entry_text(entry_member(chart, "spec"), "chart");
-    name = name ? name : entry_text(chart, "name path");
-    return name ? name : entry_text(source, "chart path");
+    const struct entry *section = entry_member(source, "chart");
+    const char *chart = entry_text(entry_member(section, "spec"), "chart");
+    chart = chart ? chart : entry_text(section && section->first ? section : source, "chart name");
+    if (chart && *chart != '.')
+        return path_basename(chart);
+    const char *path = chart ? chart : entry_text(source, "path url");
+    path = is_one_of(". ./", path) ? entry_text(source, "repoURL") : path;
+    if (!has_word(path, program->words))
+        return NULL;
+    return has_word(path_basename(path), program->words) ? path_basename(path) : path;
 }
 
 /* Returns the chart of a Flux or k3s release, or of an Argo CD application, or NULL. */
 static const char *find_chart(const struct outline_walk *walk, const struct entry *spec)
 {
-    const struct entry *sources = entry_member(spec, "sources"),
-                       *source = entry_member(spec, "source");
+    const struct entry *sources = entry_member(spec, "sources");
+    const struct entry *source = entry_member(spec, "source chartRef");
     for (const struct entry *item = sources ? sources->first : NULL; item; item = item->next)
-        if (!source || has_word(chart_of(item), walk->program->words))
+        if (!source || has_word(chart_of(walk->program, item), walk->program->words))
             source = item;
-    const char *reference = entry_text(entry_member(spec, "chartRef"), "name");
-    for (size_t i = 0; reference && i < walk->layers.count; i++) {
+    for (size_t i = 0; entry_member(spec, "chartRef") && i < walk->layers.count; i++) {
         const struct entry *object = walk->layers.items[i].document;
         if (is_one_of("OCIRepository", entry_text(object, "kind")) &&
-            is_one_of(reference, entry_text(entry_member(object, "metadata"), "name")))
-            return entry_text(entry_member(object, "spec"), "url");
+            is_one_of(entry_text(source, "name"),
+                      entry_text(entry_member(object, "metadata"), "name")))
+            return chart_of(walk->program, entry_member(object, "spec"));
     }
-    const char *chart = reference ? reference : chart_of(source ? source : spec);
-    return chart && strcmp(chart, ".") != 0 ? chart : entry_text(source, "repoURL");
+    return chart_of(walk->program, source ? source : spec);
 }
 
 /* Returns the object's scope. A KafkaTopic gives a topic's scope, and a release is named after its
@@ -600,10 +606,7 @@ static struct config_scope scope_of_kubernetes_object(const struct outline_walk 
     const char *chart = walk->program && is_one_of(HELM_KINDS, kind)
                             ? find_chart(walk, entry_member(map, "spec"))
                             : NULL;
-    if (chart) /* A path may be "vault/overlays/prod" or "charts/vault". */
-        name = has_word(path_basename(chart), walk->program->words) || strstr(chart, "://")
-                   ? path_basename(chart)
-                   : chart;
+    name = chart ? chart : name;
     if (is_one_of("KafkaTopic", kind)) {
         const char *topic = entry_text(entry_member(map, "spec"), "topicName");
         return (struct config_scope){.kind = SCOPE_TOPIC, .name = topic ? topic : name};
