@@ -11,6 +11,7 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
+#include "sim/config/lookup/lookup.h"
 
 enum { FILE_MAX = 1 << 20, SEARCHED_MAX = 32 << 20 };
 

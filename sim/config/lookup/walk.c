@@ -10,6 +10,7 @@
 
 enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 };
 
+#define MESSAGE_COMMANDS "echo printf log logger info warn warning error die"
 #define COMMAND_KEYS "command entrypoint cmd args ExecStart Exec"
 
 /* The walk's current position in the tree of the parsed file. */
@@ -205,9 +206,9 @@ static void enter_command_scope(struct outline_walk *walk, const struct entry *w
     const struct entry *program = program_word(walk->programs, walk->program, words);
     const char *name = path_basename(word_of(program)), *topic = flag_value(words, "--topic");
     struct config_scope scope = {.kind = SCOPE_COMMAND, .name = name, .line = words->line};
-    if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
+    if (is_one_of(MESSAGE_COMMANDS " cat tee", name)) { /* they write a file, or a message */
         const char *target = flag_value(words, ">");
-        if (is_one_of("echo printf", name) &&
+        if (is_one_of(MESSAGE_COMMANDS, name) &&
             (!target || is_one_of("2 /dev/null /dev/stderr", target)))
             enter_scope(walk, context, (struct config_scope){.kind = SCOPE_PROSE, .name = name});
         return;

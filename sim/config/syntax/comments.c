@@ -44,7 +44,7 @@ static size_t token_size(const struct scan *scan)
 {
     const char *at = scan->at;
     size_t size = 1;
-    if (!strchr("\"'", *at) || isalnum((unsigned char)scan->before))
+    if (!strchr("\"'", *at) || isalnum((unsigned char)scan->before) || scan->before == '\\')
         return 1;
     while (!strchr("\n", at[size]) && at[size] != *at)
         size += *at == '"' && at[size] == '\\' && at[size + 1] ? 2 : 1;
