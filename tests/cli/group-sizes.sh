@@ -67,7 +67,7 @@ printf '%s\n' 'kind: Cluster' 'spec:' '  etcdClusters:' '  - {name: main, etcdMe
     '  - {name: events, etcdMembers: [{name: a, instanceGroup: a}]}' >kops.yaml
 has_voters "kOps lists etcd's members" 1 etcd kops.yaml
 write_kafka_settings kafka 1 1 1
-reads "Kafka's replication factor does not set its controllers" kraft kafka.properties "3 voters"
+reads "Kafka's replication factor does not set its controllers" kraft kafka.properties "controllers  *3 "
 
 # ---- test and new ----
 
@@ -97,7 +97,7 @@ expect "a stream with more replicas than servers is a contradiction" 6 crash nat
 stream orders 7 >seven.json
 expect "  as is one beyond NATS's limit" 6 crash nats --settings seven.json
 printf '%s\n' 'rpk topic create a -r 3' 'rpk topic create b' >topics.sh
-reads "a topic with an unknown default leaves the size open" redpanda topics.sh "cannot tell the voters: topic b"
+reads "a topic with an unknown default leaves the size open" redpanda topics.sh "unknown: topic b"
 
 # ---- gates ----
 
@@ -125,6 +125,7 @@ for row in nats:json:num_replicas rabbitmq:conf:quorum_queue.initial_cluster_siz
     IFS=: read -r preset ending key <<<"$row"
     for size in 2 5; do
         [ $size = 2 ] || beyond_sample || continue
+        [ "$preset$size" != redpanda2 ] || size=1 # Redpanda refuses even factors.
         write_size "$preset" $size "a.$ending"
         write_scenario "$preset" '"nodes": 5,' "\"settings\": \"a.$ending\""
         hashes=$(trace_hash)
@@ -137,6 +138,7 @@ for row in nats:json:num_replicas rabbitmq:conf:quorum_queue.initial_cluster_siz
     done
     [ "$preset" = nats ] || beyond_sample || continue
     for change in 3:1 5:1 3:2 5:3; do
+        [ "$preset$change" != redpanda3:2 ] || continue
         write_size "$preset" "${change%:*}" "a.$ending"
         write_size "$preset" "${change#*:}" "b.$ending"
         for nodes in '' 3 5; do

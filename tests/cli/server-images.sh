@@ -45,6 +45,9 @@ kraft bitnami/kafka:3.5.1 kraft-3.9 3.5.1
 kraft-3.9 confluentinc/cp-server:8.1.0.arm64 kraft-4.1 4.1
 kraft quay.io/strimzi/kafka:0.48.0-kafka-4.1.0 kraft-4.1 4.1.0
 kraft ghcr.io/banzaicloud/kafka:2.13-3.9.1 kraft-3.9 3.9.1
+kraft quay.io/debezium/kafka:3.3 kraft-4.1 4.1.0
+kraft debezium/kafka:2.7.3.Final kraft-3.9 3.7.0
+kraft-4.0 quay.io/debezium/kafka:4.2 kraft-4.0
 kraft-4.0 corp.example/kafka:1.4.0 kraft-4.0
 consul hashicorp/consul-enterprise:1.19.2-ent consul-1.19 1.19.2
 consul hashicorp/consul:1.20.1 consul-1.19 1.20.1

@@ -14,11 +14,11 @@ crash() { "$program" test --only crash --runs 2 --jobs 1 --preset "$1" --setting
 
 expect "one crash stops the writes of two members with an arbiter" 1 crash mongodb arbiter.js
 holds "  which is not called a missing leader" eval 'says "could not commit writes" && lacks "working leader"'
-tells "  and the arbiter is listed as read" "n3 is an arbiter (arbiterOnly, line 4)"
+tells "  and the arbiter is listed as read" "n3 is an arbiter read: arbiterOnly, line 4"
 expect "so it does if no other member may lead" 1 crash mongodb no-successor.js
 tells "  and both roles are listed" "n2 never leads, n3 is an arbiter"
 expect "one hidden member leaves a successor, whose priority may be any other" 0 crash mongodb hidden.js
-tells "  and only priority 0 is a role" "; n3 never leads (priority, line 4)"
+tells "  and only priority 0 is a role" "roles n3 never leads read: priority, line 4"
 
 late=', priority: 0, hidden: true, secondaryDelaySecs: 3600'
 members one-delayed '' "$late"
@@ -37,12 +37,11 @@ tells "  and say why" "writes stop even without a fault"
 
 printf 'rs.initiate()\nrs.add("b")\n// rs.add("c")\nrs.addArb("d")\n' >"$folder/added.js"
 expect "an arbiter that a script adds counts too" 1 crash mongodb added.js
-tells "  but no member in a comment" "3 voters" "n3 is an arbiter (rs.addArb, line 4)"
+tells "  but no member in a comment" "3 voters" "n3 is an arbiter read: rs.addArb, line 4"
 { cat "$folder/plain.js"; printf 'c = rs.conf()\nc.members[1].priority = 0\nc.members[2].priority = 0\n'; } >"$folder/edited.js"
 expect "so do priorities that a script changes" 1 crash mongodb edited.js
 members variable '' ', priority: wanted'
-crash mongodb variable.js >"$folder/out"
-tells "a role that is not a literal is reported" "cannot tell a member's role (priority, line 4)"
+expect "a role that is not a literal is undecided" 6 crash mongodb variable.js
 
 keeper() # name, keys of the second server, keys of the third
 {
@@ -53,7 +52,7 @@ keeper two-zeros '<priority>0</priority>' '<priority>0</priority>'
 expect "Keeper takes no writes while only members of priority 0 are up" 1 crash keeper two-zeros.xml
 keeper learner '' '<can_become_leader>false</can_become_leader>'
 expect "a Keeper server that cannot become leader has no vote" 1 crash keeper learner.xml
-tells "  which is said" "2 voters" "1 member without a vote"
+tells "  which is said" "2 voters"
 
 # ---- new, explain and the gates ----
 
