@@ -55,6 +55,8 @@ unknown|cockroachdb --nodes 5|a.sh|a zone from a variable is undecided|cockroach
 3|cockroachdb --nodes 4|a.sql|five replicas on four nodes are three voters|ALTER RANGE default CONFIGURE ZONE USING num_replicas = 5;
 3|tikv --nodes 5|a.toml|TiKV's regions have three voters by default|[raftstore]\nraft-election-timeout-ticks = 10
 1|tikv --nodes 3|a.sh|pd-ctl counts behind TiUP|tiup ctl:v8.1.0 pd -u http://a:1 config set max-replicas 1
+1|tikv --nodes 3|a.sql|  as does TiDB's statement|SET CONFIG pd `replication.max-replicas` = 1;
+3|tikv --nodes 5|a.sh|  but not a search|pd-ctl config set max-replicas 3\npd-ctl config show | grep max-replicas=1
 unknown|tikv --nodes 3|a.sh|placement rules are undecided|pd-ctl config placement-rules save --in=rules.json
 unknown|tikv --nodes 3|a.sh|  also as a bundle|pd-ctl config placement-rules rule-bundle set pd --in=rules.json
 3|kudu --nodes 5|a.sh|one Kudu table leaves the others at three|kudu table set_replication_factor m a 5
@@ -64,6 +66,7 @@ unknown|tikv --nodes 3|a.sh|  also as a bundle|pd-ctl config placement-rules rul
 1|rabbitmq --nodes 3|a.sh|rabbitmqadmin declares a queue|rabbitmqadmin declare queue name=a queue_type=quorum arguments='{"x-quorum-initial-group-size": 1}'
 unknown|rabbitmq --nodes 3|a.sh|shrinking queues is undecided|rabbitmq-queues shrink rabbit@c
 unknown|kraft --nodes 3 --brokers 3|a.sh|so is a reassignment in Kafka|kafka-topics.sh --create --topic a --replication-factor 3\nkafka-reassign-partitions.sh --reassignment-json-file a.json --execute
+unknown|kraft --nodes 3 --brokers 3|a.sh|  or a topic's flags in a variable|kafka-topics.sh --create --topic a --replication-factor 3\nkafka-topics.sh --create --topic b $FLAGS
 END
 
 # ---- MongoDB's members ----

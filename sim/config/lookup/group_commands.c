@@ -11,6 +11,7 @@
 #define NOT_UNDERSTOOD "may set the number of replicas in a way that raftsim cannot read"
 #define STREAM "stream str st ms s"
 #define CONSUMER "consumer con obs c"
+#define TOPIC_FLAGS "--topic --entity-name"
 #define ANY "*"
 #define SWITCHES                                                                                   \
     "--defaults --ack --force -f --if-not-exists --json -j --trace -v --verbose --compress "       \
@@ -32,12 +33,15 @@ static const struct verb {
     uint32_t if_omitted;
     uint8_t name_at, size_at; /* positions among the operands; a `size_at` of 0 is none */
     bool keeps_default;
+    const char *file; /* flags that name a file with the size */
 } verbs[] = {
-    {"nats", "nats", {STREAM, "add create new"}, "stream", "--replicas", CREATES, .if_omitted = 1},
-    {"nats", "nats", {STREAM, "edit update"}, "stream", .size = "--replicas"},
+    // clang-format off
+    {"nats", "nats", {STREAM, "add create new"}, "stream", "--replicas", CREATES, .if_omitted = 1,
+     .file = "--config"},
+    {"nats", "nats", {STREAM, "edit update"}, "stream", "--replicas", .file = "--config"},
     {"nats", "nats", {STREAM, "copy cp"}, "stream", "--replicas", .name_at = 1},
-    {"nats", "nats", {STREAM, "restore"}, "stream", "--replicas", .effect = HIDES},
-    {"nats", "nats", {"backup account", "restore"}, "stream", "--replicas", .effect = HIDES},
+    {"nats", "nats", {STREAM " backup account", "restore"}, "stream", "--replicas", HIDES,
+     .file = "--config"},
     {"nats", "nats", {STREAM, "find query cluster c"}, .noun = "stream"},
     {"nats", "nats", {CONSUMER, "add create new edit update"}, "consumer", .size = "--replicas"},
     {"nats", "nats", {"kv", "add new"}, "bucket", "--replicas", CREATES, .if_omitted = 1},
@@ -47,39 +51,29 @@ static const struct verb {
     {"redpanda kafka", "rpk", {"topic", "create"}, "topic", "--replicas -r", .effect = CREATES},
     {"redpanda", "rpk", {"topic", "alter-config"}, "topic", .size = "replication.factor"},
     {"redpanda", "rpk", {"topic", ANY}, "topic", "--replicas", .effect = STRANGE},
-    {"redpanda",
-     "rpk",
-     {"cluster redpanda", "config", "set"},
+    {"redpanda", "rpk", {"cluster redpanda", "config", "set"},
      .size = "default_topic_replications"},
-    {"redpanda", "rpk", {"cluster", "config", "import"}, .effect = HIDES},
+    {"redpanda", "rpk", {"cluster", "config", "import"}, .effect = HIDES, .file = "-f --filename"},
     {"redpanda", "topics", {"--create"}, "topic", "--replication-factor", .effect = CREATES},
     {"redpanda", "configs", {"--alter"}, "topic", .size = "replication.factor"},
+    {"kafka", "topics", {"--create"}, "topic", .size = "--replication-factor"},
     {"redpanda kafka", "reassign", {"--execute"}, "topic", .effect = HIDES},
     {"tikv", "pd ctl", {"config", "set"}, .size = "max-replicas"},
     {"tikv", "pd ctl", {"config", "placement-rules", "save"}, "rule", .effect = HIDES},
     {"tikv", "placement", {"rule-bundle", "set save"}, "rule", .effect = HIDES},
     {"rabbitmq", "queues", {"shrink delete_member"}, "queue", .effect = HIDES},
+    {"rabbitmq", "rabbitmqctl", {"eval"}, .size = "quorum_cluster_size", STRANGE},
     {"cockroach", "cockroach", {"start-single-node"}, .effect = CREATES, .if_omitted = 1},
     {"yugabyte", "admin", {"modify_placement_info"}, .effect = HIDES, .size_at = 1},
     {"yugabyte", "admin", {"modify_table_placement_info"}, "table", .effect = HIDES},
     {"yugabyte", "yugabyted", {"configure", "data_placement"}, .size = "--rf"},
     {"yugabyte", "ctl", {"create start"}, .size = "--rf"},
-    {"kudu",
-     "kudu",
-     {"table", "set_replication_factor"},
-     "table",
-     .effect = HIDES,
-     .name_at = 1,
-     .size_at = 2,
-     .keeps_default = true},
-    {"kudu",
-     "kudu",
-     {"table", "create"},
-     "table",
-     "num_replicas",
-     .name_at = 2,
+    {"kudu", "kudu", {"table", "set_replication_factor"}, "table", .effect = HIDES, .name_at = 1,
+     .size_at = 2, .keeps_default = true},
+    {"kudu", "kudu", {"table", "create"}, "table", "num_replicas", .name_at = 2,
      .keeps_default = true},
     {"kudu", "kudu", {"tablet", "change_config", "remove_replica"}, "tablet", .effect = HIDES},
+    // clang-format on
 };
 
 /* ---- commands ---- */
@@ -175,6 +169,21 @@ static void add_group(const struct verb *verb, struct declared_group group,
     declared_groups_add(groups, group);
 }
 
+/* Returns true if the size may be in a file that raftsim lacks, or in a variable that has flags. */
+static bool hides_size(const struct outline_walk *walk, const struct verb *verb,
+                       const struct entry *words, const struct declared_groups *groups)
+{
+    const char *file = flag_value(words, verb->file);
+    if (file)
+        return !has_file(walk, file, groups->count);
+    const struct strs operands = list_operands(find_verb(verb, words));
+    bool hides = verb->effect == HIDES || flag_value(words, "--replica-assignment");
+    for (size_t i = flag_value(words, TOPIC_FLAGS) ? 0 : verb->name_at + 1U; i < operands.count;
+         i++)
+        hides |= *operands.items[i] == '$' && verb->noun && verb->size;
+    return hides && verb->effect != STRANGE;
+}
+
 static void read_command(const struct outline_walk *walk, const struct verb *verb,
                          const struct entry *words, struct declared_groups *groups)
 {
@@ -184,17 +193,11 @@ static void read_command(const struct outline_walk *walk, const struct verb *ver
     if (verb->size_at && verb->size_at < operands.count)
         size = (struct occurrence){
             .word = word_of(end), .value = operands.items[verb->size_at], .line = end->line};
-    const char *file = is_one_of("nats", verb->tool) ? flag_value(words, "--config")
-                       : verb->noun                  ? NULL
-                                                     : flag_value(words, "-f --filename");
-    bool is_hidden = verb->effect == HIDES || file || flag_value(words, "--replica-assignment");
-    for (size_t i = 1; verb->effect == CREATES && verb->noun && i < operands.count; i++)
-        is_hidden |= *operands.items[i] == '$'; /* It may hold flags. */
-    if (!size.word && ((file && has_file(walk, file, groups->count)) || verb->effect == STRANGE ||
-                       (verb->effect == EDITS && !is_hidden)))
+    bool is_unknown = size.word ? verb->effect == STRANGE : hides_size(walk, verb, words, groups);
+    if (!size.word && !is_unknown && (verb->effect != CREATES || flag_value(words, verb->file)))
         return;
     size.line = size.word ? size.line : end->line;
-    const char *topic = flag_value(words, "--topic --entity-name");
+    const char *topic = flag_value(words, TOPIC_FLAGS);
     const struct occurrence whole = {
         .word = size.word ? size.word : word_of(end), .line = end->line, .items = end};
     size_t at = verb->name_at;
@@ -203,46 +206,67 @@ static void read_command(const struct outline_walk *walk, const struct verb *ver
         struct declared_group group =
             declare_group(walk, verb->noun, topic ? topic : name, size, verb->if_omitted);
         group.keeps_default = verb->keeps_default;
-        if (size.word ? verb->effect == STRANGE : is_hidden)
+        if (is_unknown)
             group.size = mark_value_unreadable(count_with_source(&whole, 0), NOT_UNDERSTOOD);
         add_group(verb, group, groups);
-    } while (is_one_of("topic", verb->noun) && ++at < operands.count); /* rpk takes several */
+    } while (is_one_of("rpk", verb->tool) && verb->noun && ++at < operands.count);
 }
 
 /* ---- SQL ---- */
 
-/* Reads CockroachDB's "ALTER TABLE t CONFIGURE ZONE USING num_replicas = 5", and the
- * replica_placement of a tablespace of YugabyteDB. Only "RANGE default" sets the default. */
-static void read_statements(const struct outline_walk *walk, struct declared_groups *groups)
+/* A statement ends with a semicolon, or with the shell's quote at the end of a line. */
+static const char *find_end_of_statement(const char *at)
 {
-    const struct excerpt code = collect_code(walk);
-    const char *at = code.text, *noun = "zone", *name = NULL, *end = at;
-    const char *before[2] = {"", ""};
-    for (size_t size; (size = find_next_name(&at)); at += size) {
+    while (*at && *at != ';' &&
+           !(strchr("\"'", *at) && at[1] == '\n' && at[1 + strspn(at + 1, " \t\n")] != ','))
+        at++;
+    return at;
+}
+
+/* Reads the assignments of a statement whose scope is `noun` and `name`. Returns its end. */
+static const char *read_assignments(const struct outline_walk *walk, struct excerpt code,
+                                    const char *noun, const char *name,
+                                    struct declared_groups *groups)
+{
+    const char *at = code.text, *end = find_end_of_statement(at);
+    for (size_t size; (size = find_next_name(&at)) && at < end; at += size) {
         const char *word = str("%.*s", (int)size, at), *value = find_assigned_value(at);
         struct occurrence key = {.word = word, .line = code.lines[at - code.text]};
-        if (is_one_of("configure with", word)) {
-            noun =
-                is_one_of("range database table index tablespace", before[1]) ? before[1] : "zone";
-            name = before[0];
-        }
-        if (is_one_of("replica_placement", word) ||
-            (is_one_of("zone", word) && is_one_of("configure", before[0])))
-            end = at + strcspn(at, ";");
-        before[1] = before[0];
-        before[0] = word;
-        if (at < end && is_one_of("using", word) &&
-            strchr("${", at[size + strspn(at + size, " \t\n")]))
+        if (is_one_of("using", word) && strchr("${", at[size + strspn(at + size, " \t\n")]))
             value = "$";
-        else if (at >= end || !value || note_size_typo(groups, word, "num_replicas", key.line) ||
-                 !is_one_of("num_replicas num_voters", word) ||
+        else if (!value || note_size_typo(groups, word, "num_replicas", key.line) ||
+                 !is_one_of("num_replicas num_voters replication.max-replicas", word) ||
                  is_among("copy", value, name_size(value)))
             continue;
         key.value = str("%.*s", (int)strcspn(value, ",;\"'} \t\n"), value);
-        bool is_default = is_one_of("range", noun) && is_one_of("default", name);
-        struct declared_group group = declare_group(walk, is_default ? NULL : noun, name, key, 0);
+        struct declared_group group = declare_group(walk, noun, name, key, 0);
         group.keeps_default = true;
         declared_groups_add(groups, group);
+    }
+    return end;
+}
+
+/* Reads CockroachDB's "ALTER TABLE t CONFIGURE ZONE", YugabyteDB's "TABLESPACE t WITH
+ * (replica_placement" and TiDB's "SET CONFIG pd". Of zones, only "RANGE default" sets the default.
+ */
+static void read_statements(const struct outline_walk *walk, struct declared_groups *groups)
+{
+    const struct excerpt code = collect_code(walk);
+    const char *at = code.text, *noun = "", *name = "", *before = "";
+    for (size_t size; (size = find_next_name(&at));) {
+        const char *word = str("%.*s", (int)size, at);
+        at += size;
+        if (is_one_of("configure with config", before) &&
+            is_one_of("configure+zone with+replica_placement config+pd", JOIN("+", before, word))) {
+            bool is_default =
+                is_one_of("pd", word) || is_one_of("range+default", JOIN("+", noun, name));
+            noun = is_one_of("range database table index tablespace", noun) ? noun : "zone";
+            at = read_assignments(walk, excerpt_from(code, (size_t)(at - code.text)),
+                                  is_default ? NULL : noun, name, groups);
+        }
+        noun = name;
+        name = before;
+        before = word;
     }
 }
 
@@ -260,6 +284,6 @@ void read_group_commands(const struct outline_walk *walk, struct declared_groups
         if (verb < end)
             read_command(walk, verb, list->words, groups);
     }
-    if (has_word("cockroach yugabyte", walk->program->words))
+    if (has_word("cockroach yugabyte tikv", walk->program->words))
         read_statements(walk, groups);
 }

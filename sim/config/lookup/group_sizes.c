@@ -48,6 +48,8 @@ bool sets_group_size(const struct outline_walk *walk, const struct clue *clue)
     const struct config_scope *scope = &walk->scopes.items[key->scope];
     if (!is_setting_in_effect(walk, clue->key, key->scope) || is_for_other_container(walk, clue))
         return false;
+    if (scope->kind == SCOPE_COMMAND && has_word(scope->name, "grep awk jq bench perf sample"))
+        return false;
     /* YugabyteDB ignores the replication factor of a keyspace, which also has a class. */
     if (entry_member(scope->entry, "class minReplicas"))
         return false;
@@ -89,18 +91,6 @@ bool counts_one_zone(const struct outline_walk *walk, const struct clue *clue)
     const struct config_scope *scopes = walk->scopes.items;
     const struct entry *values = scopes[scopes[clue->occurrence.scope].parent].entry;
     return is_one_of("true", entry_text(values, "isMultiAz"));
-}
-
-bool may_count_servers(const struct outline_walk *walk, const struct occurrence *key)
-{
-    size_t prefix;
-    for (size_t i = 0; i < walk->shape_key_count; i++)
-        if (walk->shape_keys[i]->kind == CLUE_GROUP &&
-            ends_in_name(key->word, strlen(key->word), walk->shape_keys[i]->name, &prefix))
-            return false;
-    const struct entry *section = walk->scopes.items[key->scope].entry;
-    return has_word(key->word, "hosts image instances nodes replicas routes seeds servers") &&
-           key->form == FORM_KEY && !entry_member(section, "subjects bucket");
 }
 
 /* ---- the smallest group ---- */

@@ -10,8 +10,6 @@ bool sets_group_size(const struct outline_walk *walk, const struct clue *clue);
 bool check_group_keys_spelling(const struct outline_walk *walk, struct error *error);
 /* Returns true if a chart's values describe only one zone of a cluster, as YugabyteDB's can. */
 bool counts_one_zone(const struct outline_walk *walk, const struct clue *clue);
-/* Returns true if the key's name suggests a list or a number of servers. */
-bool may_count_servers(const struct outline_walk *walk, const struct occurrence *key);
 /* Fills in shape->groups. The voters must hold the number of servers, and are reduced to the size
  * of the smallest group. */
 void derive_group_size(const struct outline_walk *walk, struct cluster_shape *shape);

@@ -86,17 +86,6 @@ const char *rabbitmq_pod_label(const struct entry *cluster, const char *key)
                                                                                    : NULL;
 }
 
-bool rabbitmq_operator_supplies(const struct occurrence *protection)
-{
-    const struct entry *rule = protection->items;
-    /* Claims that leave the data without a volume are found by rabbitmq_ephemeral_storage. */
-    if (is_one_of("volumeClaimTemplates", protection->word))
-        return true;
-    return rule && !rule->next &&
-           is_one_of("topology.kubernetes.io/zone", entry_text(rule, "topologyKey")) &&
-           is_one_of("ScheduleAnyway", entry_text(rule, "whenUnsatisfiable"));
-}
-
 bool rabbitmq_disables_spread(const struct entry *cluster)
 {
     const struct entry *annotations =

@@ -17,8 +17,6 @@ const char *rabbitmq_data_volume(const struct entry *cluster);
 const struct entry *rabbitmq_ephemeral_storage(const struct entry *cluster);
 /* Returns the value of a label that the operator gives to the pods, or NULL. */
 const char *rabbitmq_pod_label(const struct entry *cluster, const char *key);
-/* Returns true if the pods would have this protection even without the key. */
-bool rabbitmq_operator_supplies(const struct occurrence *protection);
 /* Returns true if an annotation turns off the operator's spreading of pods over zones. */
 bool rabbitmq_disables_spread(const struct entry *cluster);
 

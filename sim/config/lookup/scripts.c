@@ -80,7 +80,7 @@ size_t find_next_name(const char **at)
 const char *find_assigned_value(const char *name)
 {
     const char *sign = name + name_size(name);
-    sign += strspn(sign, "\"'] \t\n");
+    sign += strspn(sign, "\"'`] \t\n");
     bool assigns = *sign == ':' || (*sign == '=' && sign[1] != '=');
     return assigns ? sign + 1 + strspn(sign + 1, " \t\n") : NULL;
 }

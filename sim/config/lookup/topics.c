@@ -108,12 +108,13 @@ bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape 
             continue;
         ok = add_topic(walk, scope->name, read_topic(walk, scope, keys[i]), shape, error);
     }
-    struct declared_groups groups = {0}; /* from other tools than Kafka's own two */
+    struct declared_groups groups = {0}; /* of other tools, or of unknown size */
     read_group_commands(walk, &groups);
     for (size_t i = 0; ok && i < groups.count; i++) {
         struct shape_topic topic = {.replicas = groups.items[i].size};
         topic.replicas.line = groups.items[i].line;
-        ok = add_topic(walk, strchr(groups.items[i].name, ' ') + 1, topic, shape, error);
+        ok = is_one_of("--replication-factor", topic.replicas.key) || /* read above */
+             add_topic(walk, strchr(groups.items[i].name, ' ') + 1, topic, shape, error);
     }
     free(groups.items);
     free(keys);

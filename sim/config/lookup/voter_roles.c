@@ -323,7 +323,7 @@ static void read_section(const struct outline_walk *walk, const struct config_sc
         return;
     if (!is_chart && !*word_of(size))
         return;
-    struct member_list list = {.origin = key_of(size ? size : mark)};
+    struct member_list list = {.origin = key_of(size ? size : mark ? mark : map)};
     add_members(&list, size, 2, NULL, 0);
     const struct entry *config = entry_member(map, "memberConfig");
     config = config ? config->first : NULL;
@@ -371,6 +371,7 @@ static bool asks_for_arbiter(const struct outline_walk *walk, const struct occur
     const struct entry *parent = walk->scopes.items[key->scope].entry;
     const struct entry *section = entry_member(parent, key->word);
     const char *value = key->items ? entry_text(section, "enabled") : key->value;
+    value = value ? value : entry_text(section, "replicaCount replicas");
     bool is_on = false, is_switch = false;
     size_t prefix;
     if (!is_scope_active(&walk->scopes, key->scope) ||
@@ -382,7 +383,7 @@ static bool asks_for_arbiter(const struct outline_walk *walk, const struct occur
     for (size_t i = 0; i < names.count; i++)
         is_switch |= ends_in_name(key->word, strlen(key->word), names.items[i], &prefix);
     if (is_one_of("arbiter_at_index", key->word) ||
-        (is_switch && entry_member(section, "podTemplate")))
+        (is_switch && !value && entry_member(section, "podTemplate")))
         return !is_one_of("null ~", value);
     return is_switch && value && !strchr(value, ':') &&
            (parse_switch(value, &is_on) ? is_on
