@@ -90,6 +90,7 @@ unknown|mongodb --nodes 3|a.js|  as is one that a loop sets|rs.initiate({members
 4an|mongodb|a.yaml|Percona's operator has arbiters and hidden members|kind: PerconaServerMongoDB\nmetadata: {name: a}\nspec: {replsets: [{name: a, size: 2, arbiter: {enabled: true, size: 1}, hidden: {enabled: true, size: 1}}]}
 3a|mongodb|a.yaml|MongoDB's operator adds arbiters to the members|kind: MongoDBCommunity\nmetadata: {name: a}\nspec: {type: ReplicaSet, members: 2, arbiters: 1}
 unknown|mongodb --nodes 3|a.yaml|another tool's arbiter is undecided|mongodb_replication: rs0\nmongodb_arbiter: true
+unknown|mongodb --nodes 3|a.sh|  as is the chart's default beside --set|helm install a bitnami/mongodb --set architecture=replicaset,replicaCount=2
 unless the member has priority 0|mongodb|a.js|a hidden member needs priority 0|rs.initiate({members: [$two, {host: "c", hidden: true}]})
 unless the member has priority 0|mongodb|a.js|  as does one without a vote|rs.initiate({members: [$two]}); rs.add({host: "c", votes: 0, priority: 1})
 unless the member has priority 0|mongodb|a.json|  or with a delay|{"members": [{"host": "a"}, {"host": "b", "secondaryDelaySecs": 9}]}

@@ -379,6 +379,13 @@ static bool asks_for_arbiter(const struct outline_walk *walk, const struct occur
         return false;
     if (has_word(key->word, "mode role") && is_one_of("arbiter", key->value))
         return true;
+    /* With --set, Bitnami's chart has its arbiter too, unless that is mentioned and false. */
+    if (key->form != FORM_KEY && is_one_of("architecture", key->word) &&
+        has_word(value, "replicaset")) {
+        const char *rest =
+            strstr(outline_source(walk->outline, key->line)->text, "arbiter.enabled");
+        return !rest || starts_with(rest, "arbiter.enabled=true");
+    }
     const struct strs names = STRS("arbiter", "arbiters", "arbiterOnly", "arbiter.enabled");
     for (size_t i = 0; i < names.count; i++)
         is_switch |= ends_in_name(key->word, strlen(key->word), names.items[i], &prefix);
