@@ -198,8 +198,10 @@ static void read_command(const struct outline_walk *walk, const struct verb *ver
         return;
     size.line = size.word ? size.line : end->line;
     const char *topic = flag_value(words, TOPIC_FLAGS);
-    const struct occurrence whole = {
-        .word = size.word ? size.word : word_of(end), .line = end->line, .items = end};
+    const struct occurrence whole = {.word = size.word ? size.word
+                                                       : str("the command %s", word_of(end)),
+                                     .line = end->line,
+                                     .items = end};
     size_t at = verb->name_at;
     do {
         const char *name = at < operands.count ? operands.items[at] : NULL;

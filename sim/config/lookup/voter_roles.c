@@ -231,14 +231,17 @@ static void apply_assignment(struct script *script, struct member_list *list, ui
     char *end;
     unsigned long position = strtoul(script->at + 1, &end, 10);
     const char *key = end + strspn(end, "][.\"'"), *value = find_assigned_value(key);
-    if (*end != ']' || position >= list->count || !value)
+    if (*end != ']' || !value)
         return;
-    list->origin =
-        list->origin.word ? list->origin : (struct occurrence){.word = "members", .line = line};
-    apply_key(list, &list->members[position],
-              (struct occurrence){.word = str("%.*s", (int)name_size(key), key),
-                                  .value = str("%.*s", (int)strcspn(value, ";\n"), value),
-                                  .line = line});
+    struct member unknown = {0};
+    const struct occurrence source = {.word = str("%.*s", (int)name_size(key), key),
+                                      .value = str("%.*s", (int)strcspn(value, ";\n"), value),
+                                      .line = line};
+    apply_key(list, position < list->count ? &list->members[position] : &unknown, source);
+    if (find_role(&unknown))
+        list->unread = source;
+    if (list->count && !list->origin.word)
+        list->origin = (struct occurrence){.word = "members", .line = line};
     script->at = value;
 }
 
