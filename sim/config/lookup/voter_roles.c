@@ -438,7 +438,7 @@ bool has_member_statement(const struct outline_walk *walk)
     struct member_list list = {0};
     if (is_mongodb(walk))
         read_members(walk, &list);
-    return list.origin.word || list.unread.word || list.unclear.word;
+    return list.origin.word || list.unread.word || list.unclear.word || list.typo.word;
 }
 
 /* Source: the constructor of MemberConfig, and ReplSetConfig::validate. */
