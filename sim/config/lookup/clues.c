@@ -46,7 +46,7 @@ static bool is_conditional(const struct outline_walk *walk, const struct occurre
         any |= conditional[item->line] ||
                (item->line > occurrence->line && conditional[item->line - 1]) ||
                conditional[entry_last_line(item) + 1] || starts_with(item->value.text, "for ") ||
-               starts_with(item->value.text, "...") ||
+               is_one_of("for_each dynamic", item->key) || starts_with(item->value.text, "...") ||
                (item->kind == ENTRY_UNPARSED && strchr(item->value.text, '$'));
     return any;
 }

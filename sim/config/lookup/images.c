@@ -320,49 +320,28 @@ static void add_sections(struct search *search)
 
 /* ---- Dockerfiles ---- */
 
-/* Returns the nth word of the line that is no flag, or "". */
-static const char *nth_operand(const char *line, unsigned n)
+/* Returns the image that the file's last stage builds on. `line` is 0 if there is none, or if the
+ * stage's ENTRYPOINT or CMD runs a tool. */
+static struct reference base_of_dockerfile(const struct outline_walk *walk,
+                                           const struct source_file *file)
 {
-    for (size_t size; (size = strcspn(line += strspn(line, " \t"), " \t\r\n")); line += size)
-        if (*line != '-' && n-- == 0)
-            return str("%.*s", (int)size, line);
-    return "";
-}
-
-/* Returns the image that the last stage before line `end` builds on, or that of the stage `name`.
- * `line` is 0 if there is no such stage. */
-// NOLINTNEXTLINE(misc-no-recursion): each level ends at an earlier line, and `depth` limits them
-static struct reference base_of_stage(const struct source_file *file, const char *name,
-                                      uint32_t end, unsigned depth)
-{
-    enum { STAGES_MAX = 20 };
     struct reference base = {.tag = ""};
-    uint32_t line = file->lines_before + 1;
-    for (const char *at = file->text; *at && line < end && depth < STAGES_MAX; line++) {
-        if (is_one_of("FROM", nth_operand(at, 0)) && (!name || is_one_of(name, nth_operand(at, 3))))
-            base = parse_reference(nth_operand(at, 1), line);
-        at += strcspn(at, "\n");
-        at += *at == '\n';
+    for (size_t i = walk->list_count; i-- > 0 && !*base.tag;) {
+        const struct entry *words = walk->lists[i].words, *operand = words->first;
+        const char *instruction = word_of(operand);
+        if (!*instruction || outline_source(walk->outline, words->line) != file)
+            continue;
+        do
+            operand = operand->next;
+        while (is_flag(word_of(operand)));
+        if (!base.line && is_one_of("CMD ENTRYPOINT", instruction) &&
+            runs_tool(walk, word_of(operand)))
+            break;
+        if (is_one_of("FROM", instruction) &&
+            (!base.line || is_one_of(base.repository, word_of(words->last))))
+            base = parse_reference(word_of(operand), words->line);
     }
-    if (!base.line || *base.tag)
-        return base;
-    const struct reference earlier = base_of_stage(file, base.repository, base.line, depth + 1);
-    return earlier.line ? earlier : base;
-}
-
-/* Returns true if the image's last ENTRYPOINT or CMD runs a tool. */
-static bool dockerfile_runs_tool(const struct outline_walk *walk, const char *text)
-{
-    bool is_tool = false;
-    for (const char *at = text; *at; at += *at == '\n') {
-        const char *instruction = nth_operand(at, 0);
-        if (is_one_of("FROM", instruction))
-            is_tool = false;
-        else if (is_one_of("CMD ENTRYPOINT", instruction))
-            is_tool |= runs_tool(walk, nth_operand(at, 1));
-        at += strcspn(at, "\n");
-    }
-    return is_tool;
+    return base;
 }
 
 static void add_dockerfile(struct search *search, const struct source_file *file)
@@ -371,8 +350,8 @@ static void add_dockerfile(struct search *search, const struct source_file *file
         is_name_of_tool(search->walk,
                         file->name == file->path ? path_basename(file->path) : file->name))
         return;
-    struct reference base = base_of_stage(file, NULL, UINT32_MAX, 0);
-    if (!base.line || !rule_of(search, base) || dockerfile_runs_tool(search->walk, file->text))
+    struct reference base = base_of_dockerfile(search->walk, file);
+    if (!base.line || !rule_of(search, base))
         return;
     if (!search->images->is_from_dockerfile)
         search->images->count = 0;
@@ -382,50 +361,26 @@ static void add_dockerfile(struct search *search, const struct source_file *file
 
 /* ---- scripts and units ---- */
 
-/* Returns the text with its continued lines joined, up to the first real end of a line. */
-static const char *logical_line(const char *text)
-{
-    size_t size = strcspn(text, "\n");
-    while (size && text[size] && text[size - 1] == '\\')
-        size += 1 + strcspn(text + size + 1, "\n");
-    return str("%.*s", (int)size, text);
-}
-
 /* Adds the image of a command such as "docker run", if that starts a server. */
-static void add_image_of_command(struct search *search, const char *command, uint32_t line)
+static void add_image_of_command(struct search *search, const struct entry *words)
 {
-    static const char blanks[] = " \t\r\n\\\"'";
-    const struct program *program = search->walk->program;
     const char *before = "";
     bool is_run = false, has_engine = false;
-    for (size_t size; *command && *command != '#'; command += size ? size : 1) {
-        size = strcspn(command, blanks);
-        line += *command == '\n';
-        const char *word = str("%.*s", (int)size, command), *rest = command + size;
-        const struct reference image = parse_reference(word, line);
-        if (is_run && *image.tag && !strchr(word, '=') && rule_of(search, image) &&
+    bool is_client = is_one_of("server", search->walk->program->role) &&
+                     !flag_value(words, "server -server --server");
+    for (const struct entry *item = words->first; item && !is_client; item = item->next) {
+        const char *word = word_of(item);
+        const struct reference image =
+            is_run ? parse_reference(word, item->line) : (struct reference){.tag = ""};
+        if (*image.tag && !strchr(word, '=') && rule_of(search, image) &&
             !is_one_of("--add-host --link -v --volume", before)) {
-            bool is_client = is_one_of("server", program->role) && !strstr(rest, "server");
-            if (!is_client && !runs_tool(search->walk, rest + strspn(rest, blanks)))
+            if (!runs_tool(search->walk, word_of(item->next)))
                 add_image(search, image, RANK_DOUBTFUL);
             return;
         }
         is_run |= has_engine && is_one_of("run create", word);
         has_engine |= is_one_of("docker podman nerdctl", path_basename(word));
-        before = size ? word : before;
-    }
-}
-
-static void add_commands(struct search *search, const struct source_file *file)
-{
-    uint32_t line = file->lines_before + 1;
-    for (const char *at = file->text; *at; at += *at == '\n', line++) {
-        struct str_scope strings = str_scope_begin();
-        const char *command = logical_line(at);
-        add_image_of_command(search, command, line);
-        for (; *command; command++, at++)
-            line += *command == '\n';
-        str_scope_end(strings);
+        before = word;
     }
 }
 
@@ -441,8 +396,8 @@ void find_server_images(const struct outline_walk *walk, struct server_images *i
     struct search search = {walk, images, RANK_NONE};
     add_containers(&search);
     add_sections(&search);
-    for (size_t i = 0, known = images->count; !known && i < walk->outline->source_count; i++)
-        add_commands(&search, &walk->outline->sources[i]);
+    for (size_t i = 0, known = images->count; !known && i < walk->list_count; i++)
+        add_image_of_command(&search, walk->lists[i].words);
     /* Beside servers whose version is known, a Dockerfile builds something else. */
     bool needs_dockerfile = search.rank < RANK_GLOBAL || !has_any_version(images);
     for (size_t i = 0; needs_dockerfile && i < walk->outline->source_count; i++) {

@@ -692,13 +692,6 @@ static struct config_scope scope_of_entry(const struct outline_walk *walk,
     return scope;
 }
 
-/* Marks the lines of a block that Terraform repeats any number of times. */
-static void mark_conditional(struct outline *outline, const struct entry *block)
-{
-    for (uint32_t line = block->line; line <= entry_last_line(block); line++)
-        outline->conditional[line] = true;
-}
-
 /* Finds the settings in one entry of the parsed file and in everything below it. */
 static void visit_entry(struct outline_walk *walk, const struct entry *entry,
                         const struct context *outer)
@@ -722,8 +715,6 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
     if (entry->kind != ENTRY_TEXT || scope.kind != SCOPE_SECTION ||
         strpbrk(entry->value.text, " =\n"))
         enter_scope(walk, &context, scope);
-    if (context.syntax == SYNTAX_HCL && is_one_of("dynamic", context.key))
-        mark_conditional(walk->outline, entry);
     switch (entry->kind) {
     case ENTRY_MAP:
         visit_map(walk, entry, &context);

@@ -179,7 +179,8 @@ static size_t preamble_size(const struct parse *parse)
         at += strspn(at, blanks);
     }
     bool is_of_template = strstr(text, TEMPLATE_EXPRESSION) || starts_with(first, "#jinja2:") ||
-                          strstr(text, "{{") || is_template(parse->outline->file, text);
+                          memchr(first, '{', (size_t)(at - first)) ||
+                          is_template(parse->outline->file, text);
     return (size_t)((is_of_template && starts_with(at, "<?xml") ? at : first) - text);
 }
 
