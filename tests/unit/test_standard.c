@@ -575,9 +575,9 @@ TEST(a_failed_test_names_the_flaws_of_the_cluster)
     close_test(test);
 }
 
-TEST(an_assumed_size_warns_unless_strict_and_an_unsettled_contradiction_forbids_a_pass)
+TEST(an_unknown_fact_forbids_a_pass_except_in_a_gate_and_an_unsettled_contradiction_always)
 {
-#define STATED(property) .origins[SPEC_##property].kind = SPEC_FROM_FILE
+#define UNKNOWN(property, flag) .origins[SPEC_##property].needs = (flag)
     static const struct danger no_fsync = {
         .name = "no-fsync", .when = DANGER_ON, .why = "it hurts"};
     static const struct danger dev = {.name = "dev", .when = DANGER_ON, .loses_data = true};
@@ -587,23 +587,21 @@ TEST(an_assumed_size_warns_unless_strict_and_an_unsettled_contradiction_forbids_
         struct cluster_spec cluster;
         struct danger_state danger;
         const char *unapplied;
-        bool accepts_unread, always_forbids;
+        bool accepts_unread, always_forbids, is_unknown;
         const char *reason;
     } rows[] = {
         {{.nodes = 3}, .reason = ""},
-        {{.file = "f", STATED(VOTERS)}, .reason = ""},
-        {{.file = "f"},
+        {{UNKNOWN(VOTERS, "--nodes")}, .is_unknown = true,
          .reason = "The settings file does not give the number of voters (--nodes)."},
-        {{.file = "f", .brokers = 1, STATED(BROKERS), STATED(REPLICAS)},
-         .reason = "The settings file does not give the number of controllers (--nodes)."},
-        {{.file = "f", .brokers = 1, STATED(VOTERS)},
-         .reason = "The settings file does not give the number of brokers (--brokers), nor your "
-                   "topics' replication factor (--replicas; Kafka's default is 1)."},
+        {{.brokers = 1, UNKNOWN(VOTERS, "--nodes"), UNKNOWN(REPLICAS, "--replicas")},
+         .is_unknown = true,
+         .reason = "The settings file does not give the number of controllers (--nodes), nor your "
+                   "topics' replication factor (--replicas)."},
         {{.file = "f", .contradiction = "Two sizes"}, .always_forbids = true,
          .reason = "Two sizes."},
         {{.contradiction = "Two sizes.", .flag_overrides_contradiction = true},
          .reason = "Two sizes."},
-        {{.unread_topic = "t"},
+        {{.unread_topic = "t"}, .is_unknown = true,
          .reason = "Topic t was not tested, because its replicas (--replicas) or min ISR are "
          "unknown."},
         {.danger = {&no_fsync, 1, .place = "line 7"},
@@ -628,11 +626,12 @@ TEST(an_assumed_size_warns_unless_strict_and_an_unsettled_contradiction_forbids_
         shape->accepts_unread = rows[i].accepts_unread;
         if (rows[i].unapplied)
             snprintf(shape->unapplied->key, sizeof shape->unapplied->key, "%s", rows[i].unapplied);
-        const struct cluster_doubt doubt = find_cluster_doubt(&cluster, false);
+        const struct cluster_doubt doubt = find_cluster_doubt(&cluster, false, true);
         ck_assert_str_eq(doubt.reason, rows[i].reason);
-        ck_assert_msg(doubt.forbids_pass == rows[i].always_forbids &&
-                          find_cluster_doubt(&cluster, true).forbids_pass == (*doubt.reason != 0),
-                      "row %zu", i);
+        ck_assert_msg(doubt.forbids_pass == rows[i].always_forbids, "row %zu", i);
+        ck_assert(find_cluster_doubt(&cluster, true, true).forbids_pass == (*doubt.reason != 0));
+        ck_assert(find_cluster_doubt(&cluster, false, false).forbids_pass ==
+                  (rows[i].always_forbids || rows[i].is_unknown));
     }
     free(shape);
 }

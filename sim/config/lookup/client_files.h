@@ -3,7 +3,7 @@
 #ifndef SIM_CONFIG_LOOKUP_CLIENT_FILES_H
 #define SIM_CONFIG_LOOKUP_CLIENT_FILES_H
 
-#include "sim/config/lookup/lookup.h"
+#include "sim/config/lookup/resolver.h"
 
 /* Each is one bit of a set. */
 enum { FOR_PRODUCER = 1, FOR_CONSUMER = 2, FOR_BOTH = FOR_PRODUCER | FOR_CONSUMER };

@@ -175,6 +175,10 @@ void print_table_of_facts(const struct cluster_spec *given, struct doc *doc)
         for (const struct spec_value *one = values; one < values + count; one++)
             if (one->property == facts[i] && is_in_table_of_facts(given, one->property))
                 GRID_ROW(&grid, one->name, str("%s", one->value), describe_origin(&one->origin));
+    if (given->file && given->shape->roles.non_voters)
+        grid_note(&grid, 0,
+                  str("Not simulated: %s without a vote.",
+                      str_counted(given->shape->roles.non_voters, "member")));
     for (uint32_t i = 0; given->file && i < given->shape->topic_count; i++) {
         const struct shape_topic *topic = &given->shape->topics[i];
         bool is_unknown = topic->replicas.state == SHAPE_UNREADABLE;
