@@ -96,6 +96,19 @@ data-volume|a renamed Kafka resource|s/bus/tram/
 -|a second volume|s/}]}}/}, {id: 1, type: persistent-claim, size: 1Gi}]}}/
 ROWS
 
+topic() { echo "--- {kind: KafkaTopic, metadata: {name: $1}, spec: {replicas: 3, config: {min.insync.replicas: $2}}}"; }
+(topic orders 2 && topic mail 2 && topic logs 1) >>old.yaml
+sed '/orders/s/2/1/' old.yaml >new.yaml
+expect "a topic's min ISR may not fall to 1, even if another topic has that" 6 gate old new
+
+member() { echo " $1: {image: etcd, environment: {ETCD_INITIAL_CLUSTER_TOKEN: one, ETCD_INITIAL_CLUSTER: 'a=http://a:1,b=http://b:1,c=http://c:1'}}"; }
+begin etcd yaml services: "$(member a)" "$(member b)" "$(member c)" ' sql: {image: postgres, command: [postgres, -c, fsync=on]}'
+edits <<'ROWS'
+identity|another token on one server|/^ b/s/one/two/
+identity|a replaced member|s/c:1/d:1/
+-|another program's fsync|s/=on/=off/
+ROWS
+
 begin 'mongodb --nodes 3' yaml 'services:' ' a: {image: mongo, environment: [MONGODB_REPLICA_SET_MODE=secondary],' \
     '  deploy: {placement: {max_replicas_per_node: 1}, update_config: {parallelism: 1}}}' \
     ' shop: {image: shop, environment: {DB_URL: "mongodb://a/?w=majority"}}'

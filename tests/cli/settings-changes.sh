@@ -126,7 +126,7 @@ edit "a member may be added" 0 "2 → 3" replace etcd.yaml '2s|$|,n3=http://c:1|
 holds "  and its name is not a setting" lacks "not simulated"
 
 begin kraft values.yaml 'controller: {replicaCount: 3}' 'provisioning: {replicationFactor: 2, topics: [{name: t}]}'
-reads "a listed topic inherits the list's factor" kraft old "topic t: 2 replicas"
+reads "a listed topic inherits the list's factor" kraft old "2 replicas *read: t "
 echo 'kafka-configs.sh --alter --entity-type topics --entity-name t --add-config min.insync.replicas=2' >old/alter.sh
 reads "a command may alter its min ISR" kraft old "2 replicas, min ISR 2"
 begin kraft s.properties process.roles=broker node.id=4 broker.session.timeout.ms=9000

@@ -12,7 +12,7 @@ write_pods()
 budget() { echo "--- {kind: PodDisruptionBudget, spec: {selector: {matchLabels: {tier: $1}}, $2}}"; }
 
 write_pods a nats ''
-reads "a NATS StatefulSet has a size" nats a.yaml "among 5 servers" --num_replicas 3
+reads "a NATS StatefulSet has a size" nats a.yaml "have 5 voters" --num_replicas 3
 echo 'services: {left: {image: nats, command: -js}, right: {image: nats, command: [-js]}}' >a.yaml
 reads "a container that passes flags to the system's image is a server" nats a.yaml "voters *2 *read"
 echo 'config: {jetstream: {fileStore: {pvc: {enabled: false}}}}' >a.yaml
@@ -32,7 +32,7 @@ reads "and so do too few hosts" etcd a.yaml "down at once *3"
 echo 'services: {etcd: {image: etcd, command: etcd --data-dir /srv, tmpfs: [/srv]}}' >a.yaml
 reads "data on a tmpfs is lost" etcd a.yaml "ephemeral *read: tmpfs"
 echo '{kind: KafkaNodePool, spec: {replicas: 3, roles: [broker], storage: {type: ephemeral}}}' >a.yaml
-reads "a pool's storage counts for its role" kraft a.yaml "line 1); replaced brokers lose"
+reads "a pool's storage counts for its role" kraft a.yaml "ephemeral on brokers"
 refused "--storage has two values" "persistent or ephemeral" new --storage none
 refused "--together is at most the cluster" "at most 5" new --together 6
 
@@ -55,7 +55,7 @@ refused "ZooKeeper mode is an error" "a.properties:1: zookeeper.connect" new --p
 echo 'image: {repository: example/etcd}' >a.yaml
 reads "the system's chart needs no comment" etcd a.yaml "default timers"
 echo 'kafka-topics.sh --create --topic mail --replication-factor 2 --config min.insync.replicas=2' >a.sh
-reads "a command declares a topic" kraft a.sh "topic mail: 2 replicas, min ISR 2"
+reads "a command declares a topic" kraft a.sh "2 replicas, min ISR 2 *read: mail"
 printf 'controller: {replicaCount: 3}\nprovisioning: {topics: [{name: mail, replicationFactor: 4}]}\n' >a.yaml
 reads "more replicas than brokers are a contradiction" kraft a.yaml "a.yaml:2: topic mail needs 4 replicas"
 
@@ -101,7 +101,7 @@ reads "its disks are read too" redpanda b.yaml "ephemeral *read: emptyDir"
 
 mkdir chart scripted base patched
 echo 'kafka-topics.sh --create --topic mail' >chart/topics.sh
-reads "a topic without a factor is declared" kraft chart "topic mail: default replicas"
+reads "a topic without a factor is declared" kraft chart "default replicas *read: mail"
 echo 'controller: {replicaCount: 3}' >chart/values.yaml
 reads "  and gets Kafka's default from a chart" kraft chart "replicas *1 *read"
 echo 'extraConfig: default.replication.factor=3' >>chart/values.yaml
@@ -120,7 +120,7 @@ reads "servers cannot share a data directory" nats a.yaml "gives several servers
 write_pair '-js -sd /srv/1' '-js -sd /srv/2' all:/srv
 reads "  but may share its volume" nats a.yaml "voters *2 *read"
 write_pair -js -js all:/data
-reads "  which is in doubt if the directory is unknown" nats a.yaml "may give several servers"
+reads "  which is in doubt if the directory is unknown" nats a.yaml "volume (line 1)" --num_replicas 3
 write_pods a etcd --data-dir=/srv/db 'volumes: [{name: state, persistentVolumeClaim: {claimName: all}}]'
 reads "pods cannot share a directory on one claim" etcd a.yaml "gives several servers"
 write_pair -js -js ./a.conf:/etc/a.conf

@@ -1,5 +1,5 @@
-/* Reads what can happen to the servers' pods: whether a replaced pod keeps its disk, and how many
- * pods can go down together. */
+/* Reads what can happen to the servers' pods: whether a replaced pod keeps its disk, how many pods
+ * can go down together, and what keeps them apart. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -438,16 +438,14 @@ static const struct entry *find_pin(const struct entry *pod, const char **host, 
 }
 
 /* Bitnami's and HashiCorp's charts keep their pods apart unless the values give an affinity. */
-static bool replaces_anti_affinity(const struct server_group *group)
+static bool replaces_anti_affinity(const struct entry *section)
 {
-    const struct entry *own = entry_member(group->section, "affinity");
-    if (!own || group->container)
-        return false;
-    if (is_one_of("server", group->section->key))
+    const struct entry *own = entry_member(section, "affinity");
+    if (own && is_one_of("server", section->key))
         return !entry_member(entry_member(own, "podAntiAffinity"), REQUIRED) &&
                !(strstr(word_of(own), "podAntiAffinity") && strstr(word_of(own), REQUIRED));
-    return own->first && !entry_member(own, "podAntiAffinity") &&
-           entry_member(group->section, "podAntiAffinityPreset");
+    return own && own->first && !entry_member(own, "podAntiAffinity") &&
+           entry_member(section, "podAntiAffinityPreset");
 }
 
 /* ---- disruption budgets ---- */
@@ -556,7 +554,7 @@ static void read_spreading_term(const struct outline_walk *walk, uint32_t index,
     const struct entry *term = scope->entry, *outer = walk->scopes.items[scope->parent].entry;
     const char *topology = entry_text(term, "topologyKey"), *skew = entry_text(term, "maxSkew");
     topology = topology || !skew ? topology : term->key;
-    if (!topology || !*topology || !describes_servers(walk, index))
+    if (!topology || !*topology || !describes_pods(walk, index))
         return;
     struct guard guard = guard_in_scope(walk, index, GATE_PLACEMENT, "topologyKey");
     bool is_soft = is_one_of("ScheduleAnyway", entry_text(term, "whenUnsatisfiable"));
@@ -587,10 +585,11 @@ static void read_owner_of_claims(const struct outline_walk *walk, uint32_t index
     const struct entry *metadata = entry_member(scope->entry, "metadata");
     const struct entry *spec = entry_member(scope->entry, "spec");
     const char *kind = entry_text(scope->entry, "kind");
-    bool is_cluster = has_word(kind, "cluster community") ||
-                      (walk->program && is_one_of(walk->program->words, kind));
-    if (!(is_cluster || is_one_of("KafkaNodePool StatefulSet " HELM_KINDS, kind)) ||
-        has_word(kind, "role issuer store policy") || !describes_servers(walk, index))
+    bool has_servers =
+        entry_member(spec, "clusterSpec kafka members nodes pd replicas replsets size") &&
+        !has_word(kind, "consumer daemon deployment stream topic value");
+    if (!(has_servers || is_one_of("RabbitmqCluster StatefulSet " HELM_KINDS, kind)) ||
+        !describes_pods(walk, index))
         return;
     const struct entry *helm = entry_member(entry_member(spec, "source"), "helm");
     const struct entry *name = entry_member(helm ? helm : spec, "releaseName");
@@ -623,7 +622,7 @@ static void read_budget_object(const struct outline_walk *walk, uint32_t index,
         for (unsigned role = 0; role < SHAPE_ROLES; role++)
             by_role[role] += group->roles >> role & 1 ? group->size : 0;
     }
-    if (!pods && selector && !walk->scopes.has_server && describes_servers(walk, index))
+    if (!pods && selector && !walk->scopes.has_server && describes_pods(walk, index))
         shape_add_guard(shape, (struct guard){GATE_DISRUPTIONS, .id = hash_of_labels(selector, 4),
                                               .strength = 1, .path = "PodDisruptionBudget"});
     uint64_t allowed = allowed_evictions(budget, pods, &source);
@@ -643,8 +642,6 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
         if (!can_count_voters(walk))
             record_guard(shape, GATE_MEMBERS, "spec.replicas",
                          (int32_t)min_u64(group->size, SMALLEST_REDUNDANT_SIZE));
-        if (replaces_anti_affinity(group) || rabbitmq_disables_spread(group->object))
-            record_guard(shape, GATE_PLACEMENT, "the default anti-affinity", -1);
         const char *host;
         uint32_t hosts;
         const struct entry *source = find_pin(rabbitmq_pod_override(group->object), &host, &hosts);
@@ -667,8 +664,12 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
         read_data_directories(walk, servers, shape);
     for (uint32_t i = 0; i < walk->scopes.count; i++) {
         struct str_scope strings = str_scope_begin();
-        if (is_one_of("PodDisruptionBudget", entry_text(walk->scopes.items[i].entry, "kind")))
+        const struct entry *entry = walk->scopes.items[i].entry;
+        if (is_one_of("PodDisruptionBudget", entry_text(entry, "kind")))
             read_budget_object(walk, i, servers, shape);
+        if (rabbitmq_disables_spread(entry) ||
+            (replaces_anti_affinity(entry) && describes_pods(walk, i)))
+            record_guard(shape, GATE_PLACEMENT, "the default anti-affinity", -1);
         read_spreading_term(walk, i, servers, shape);
         if (walk->scopes.items[i].kind == SCOPE_OBJECT)
             read_owner_of_claims(walk, i, shape);

@@ -139,7 +139,6 @@ struct danger {
     bool counts_servers;   /* the limit is at most the number of brokers, or else of voters */
     bool loses_data;       /* the server then keeps nothing on disk */
     bool blocks_restart;   /* without the setting, a restarted server waits for an operator */
-    bool of_pods;          /* a key of Kubernetes, not of the server */
     bool of_topics;        /* counts only in a topic's configuration */
     bool is_common_name;   /* clients have it too, so it does not identify a server's file */
     const char *source;

@@ -166,14 +166,15 @@ void shape_add_guard(struct cluster_shape *shape, struct guard guard)
     uint32_t at = find_guard(shape, &guard);
     if (!guard.strength)
         return;
-    if (at == GUARDS_MAX) {
-        shape_add_unread(shape, CAUSE_UNREAD, "one of too many keys to compare",
-                         (uint64_t)guard.id * (uint32_t)guard.strength);
+    if (at == GUARDS_MAX) { /* The last slot stands for all further keys. */
+        uint32_t id = shape->guards[at - 1].id + guard.id * (uint32_t)guard.strength;
+        shape->guards[at - 1] = (struct guard){GATE_MEMBERS, .id = id, .count = 1, .strength = 1,
+                                               .path = "one of too many keys to compare"};
         return;
     }
     if (at == shape->guard_count)
         shape->guards[shape->guard_count++] = guard;
-    else if (guard.kind != GUARD_SHARED && guard.kind != GUARD_NAME)
+    else if (guard.kind != GUARD_SHARED)
         shape->guards[at].strength += guard.strength;
     else
         return;
@@ -300,8 +301,9 @@ static bool is_weakened(const struct shape_pair *pair, const struct guard *guard
                      : (int64_t)b.strength * a.count < (int64_t)a.strength * b.count;
     if (guard->kind == GUARD_NAME) {
         for (const struct guard *old = pair->a->guards;
-             !a.strength && old < pair->a->guards + pair->a->guard_count; old++)
-            if (old->family == guard->family && !guard_like(pair->b, old).strength)
+             b.strength > a.strength && old < pair->a->guards + pair->a->guard_count; old++)
+            if (old->kind == GUARD_NAME && old->family == guard->family &&
+                guard_like(pair->b, old).strength < old->strength)
                 return true;
         return false;
     }

@@ -20,7 +20,8 @@
 #define OTHER_PARTS                                                                                \
     TOOL_WORDS " agents audit auth autoscaling backups bootstrap cache catalog cert certs "        \
                "console cron csi dns external ingress job jobs log logging logs metrics mongos "   \
-               "monitor monitoring plugins probe provisioning resources secret sidecars snapshot " \
+               "monitor monitoring plugins probe provisioning resolver resources secret sidecars " \
+               "snapshot "                                                                         \
                "snapshots telemetry test tests tiered tls tmp tolerations webhook workers"
 
 /* ---- whose key it is ---- */
@@ -58,8 +59,10 @@ static bool is_other_part(const struct outline_walk *walk, const struct config_s
         return true;
     if (scope->kind == SCOPE_PROSE)
         return !is_one_of("nodeSelector", name);
-    if (scope->kind == SCOPE_OBJECT && is_one_of(HELM_KINDS, kind))
-        return !section_path(walk, scope, false);
+    if (is_one_of(HELM_KINDS, kind))
+        return !scope->holds_ours && !section_path(walk, scope, false);
+    if (scope->entry && is_one_of("persistence", walk->scopes.items[scope->parent].name))
+        return !has_word(name, "data single multiple") && scope->name_kind != NAME_OF_SYSTEM;
     if (scope->kind == SCOPE_PROGRAM || is_one_of("Deployment StatefulSet DaemonSet", kind) ||
         is_one_of("group", walk->scopes.items[scope->parent].name))
         return !scope->holds_ours || has_word(name, TOOL_WORDS " console express");
@@ -68,12 +71,23 @@ static bool is_other_part(const struct outline_walk *walk, const struct config_s
     return has_word(name, OTHER_PARTS) && !(is_one_of("job", name) && scope->holds_ours);
 }
 
-bool describes_servers(const struct outline_walk *walk, uint32_t index)
+static bool describes_servers(const struct outline_walk *walk, uint32_t index)
 {
     const struct config_scope *scopes = walk->scopes.items;
     while (index && !scopes[index].server && !is_other_part(walk, &scopes[index]))
         index = scopes[index].parent;
     return !index || scopes[index].server > NO_SERVER;
+}
+
+bool describes_pods(const struct outline_walk *walk, uint32_t index)
+{
+    if (!walk->program || !describes_servers(walk, index))
+        return false;
+    /* The top level of another application's chart describes that application. */
+    const struct config_scope *object = scopes_find_enclosing(&walk->scopes, index, SCOPE_OBJECT);
+    return section_path(walk, &walk->scopes.items[index], false) ||
+           (object && is_one_of(walk->program->words,
+                                entry_text(entry_member(object->entry, "metadata"), "name")));
 }
 
 struct guard guard_in_scope(const struct outline_walk *walk, uint32_t index,
@@ -213,6 +227,11 @@ static int32_t rate_data_mounts(struct rated_key *rated)
     return rated->variant != NULL;
 }
 
+static int32_t rate_empty_volume(struct rated_key *rated)
+{
+    return -has_word(entry_text(rated->section, "name"), "data datadir");
+}
+
 static int32_t rate_write_concern(struct rated_key *rated)
 {
     const char *option = strstr(rated->value, "?w=");
@@ -241,6 +260,7 @@ struct key_rule {
     } otherwise;
     int32_t (*rate)(struct rated_key *rated); /* gives the strength, in place of `order` */
     enum guard_kind kind;
+    bool of_clients; /* counts in any program */
 };
 
 static const struct key_rule rules[] = {
@@ -284,13 +304,17 @@ static void apply_rule(const struct key_rule *rule, struct rated_key rated, stru
     }
     if (rule->otherwise == IGNORE || is_one_of("none empty", rated.value))
         return;
-    guard.id += rule->otherwise == EXIST ? 0 : guard_hash(rated.value);
-    if (rule->otherwise == REPLACE || guard.subject >= GATE_IDENTITY)
-        guard.kind = rule->otherwise == REPLACE ? GUARD_NAME : GUARD_SHARED;
-    guard.strength = rule->otherwise == AVOID ? -1 : 1;
-    shape_add_guard(shape, guard);
+    bool is_setting = guard.subject >= GATE_IDENTITY;
+    guard.kind = is_setting ? GUARD_SHARED : guard.kind;
+    guard.strength = 1;
+    if (rule->otherwise == EXIST || guard.subject == GATE_IDENTITY)
+        shape_add_guard(shape, guard);
+    guard.id += guard_hash(rated.value);
+    guard.kind = rule->otherwise == REPLACE ? GUARD_NAME : guard.kind;
+    if (rule->otherwise != EXIST && rule->otherwise != AVOID)
+        shape_add_guard(shape, guard);
     guard.id = ~guard.id;
-    guard.strength = -(rule->otherwise == FIX);
+    guard.strength = -(rule->otherwise == FIX || rule->otherwise == AVOID);
     shape_add_guard(shape, guard);
 }
 
@@ -311,22 +335,20 @@ static bool is_read_as_fact(const struct outline_walk *walk, const struct cluste
 }
 
 static bool is_key_of_subject(const struct outline_walk *walk, const struct occurrence *key,
-                              enum gate_subject subject)
+                              const struct key_rule *rule)
 {
     const struct config_scope *scope = &walk->scopes.items[key->scope];
-    if (subject == GATE_ACKS) /* Clients choose them too. */
+    if (rule->of_clients)
         return scope->kind != SCOPE_PROSE && !scopes_is_switched_off(&walk->scopes, key->scope);
     if (scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_TOPIC) ||
         is_companion_tool_name(walk->program, key->word) ||
-        (subject < GATE_IDENTITY && has_word(key->word, OTHER_PARTS)) ||
+        (rule->subject < GATE_IDENTITY && has_word(key->word, OTHER_PARTS)) ||
         is_one_of("configMap secret", entry_text(scope->entry, "type")) ||
         is_within(walk, key->scope, "preferredDuringSchedulingIgnoredDuringExecution"))
         return false;
-    /* The top level of an application's chart describes the application. */
-    bool is_of_pods = subject > GATE_MEMBERS && subject < GATE_IDENTITY;
-    return describes_servers(walk, key->scope) &&
-           !(is_of_pods && walk->program && !key->in_own_file && key->form == FORM_KEY &&
-             !section_path(walk, scope, false));
+    bool is_of_pods = rule->subject > GATE_MEMBERS && rule->subject < GATE_IDENTITY &&
+                      !key->in_own_file && key->form == FORM_KEY;
+    return is_of_pods ? describes_pods(walk, key->scope) : describes_servers(walk, key->scope);
 }
 
 bool has_subject(const char *key)
@@ -342,16 +364,19 @@ void record_guards(const struct outline_walk *walk, const struct occurrence *key
                    struct cluster_shape *shape)
 {
     bool is_inventory = walk->program && is_one_of(walk->program->words, key->word) && key->items;
+    const char *nested = JOIN(".", key_of_scope(&walk->scopes.items[key->scope]), key->word);
     for (const struct key_rule *rule = rules; rule < rules + countof(rules); rule++) {
         const char *name = find_name(rule->names, key->word, rule->within != NULL);
+        if (!name && !rule->rate && !strchr(rule->names, '~'))
+            name = find_name(rule->names, nested, true);
         name = is_inventory && rule->rate == rate_count ? key->word : name;
         if (!name || (rule->within && !is_within(walk, key->scope, rule->within)) ||
-            !is_key_of_subject(walk, key, rule->subject) || is_read_as_fact(walk, shape, key))
+            !is_key_of_subject(walk, key, rule) || is_read_as_fact(walk, shape, key))
             continue;
         /* The rest of a word inside another value may be part of a secret. */
         const char *word = key->in_value || key->may_be_value ? name : key->word;
         struct guard guard = guard_in_scope(walk, key->scope, rule->subject, word);
-        guard.id *= rule->kind == GUARD_SHARED ? 0 : 31;
+        guard.id *= rule->kind == GUARD_SHARED || rule->rate == rate_role ? 0 : 31;
         guard.id += (uint32_t)name_hash(rule->rate ? key->word : name);
         uint32_t servers = shape_servers(shape)->value;
         struct rated_key rated = {.key = key,
@@ -361,5 +386,23 @@ void record_guards(const struct outline_walk *walk, const struct occurrence *key
         apply_rule(rule, rated, guard, shape);
         if (rule->rate || rule->otherwise != IGNORE)
             return;
+    }
+}
+
+void record_member_lists(const struct outline_walk *walk, struct cluster_shape *shape)
+{
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct clue *clue = &walk->clues[i];
+        const char *at = clue->occurrence.value;
+        if (clue->is_ignored || clue->key->kind != CLUE_MEMBERS || !at)
+            continue;
+        struct guard guard = {GATE_IDENTITY, GUARD_NAME, .strength = 1};
+        guard_set_path(&guard, clue->key->name);
+        for (size_t size; *(at += strspn(at, ", \n")) && shape->guard_count < GUARDS_MAX;
+             at += size) {
+            size = strcspn(at, ", \n");
+            guard.id = guard_hash(str("%.*s", (int)size, at));
+            shape_add_guard(shape, guard);
+        }
     }
 }

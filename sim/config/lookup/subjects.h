@@ -8,7 +8,7 @@
 /* Returns the keys that lead to scope `index`, such as "spec.template.spec". */
 const char *path_of_scope(const struct outline_walk *walk, uint32_t index);
 /* Returns false for the pods and volumes of other programs, such as an exporter or a UI. */
-bool describes_servers(const struct outline_walk *walk, uint32_t index);
+bool describes_pods(const struct outline_walk *walk, uint32_t index);
 /* Returns a guard for a key in scope `index`. Its ID depends on the sections around it. */
 struct guard guard_in_scope(const struct outline_walk *walk, uint32_t index,
                             enum gate_subject subject, const char *key);
@@ -17,5 +17,7 @@ bool has_subject(const char *key);
 /* Records the key's guards, if it has a subject. Call it only for keys that are not simulated. */
 void record_guards(const struct outline_walk *walk, const struct occurrence *key,
                    struct cluster_shape *shape);
+/* Records each member of the lists, of which the simulation uses only the length. */
+void record_member_lists(const struct outline_walk *walk, struct cluster_shape *shape);
 
 #endif

@@ -216,4 +216,5 @@ void record_unsimulated_settings(const struct resolver *resolver)
         }
     }
     map_close(&seen);
+    record_member_lists(walk, &lookup->shape);
 }

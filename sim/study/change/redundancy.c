@@ -104,16 +104,20 @@ const char *describe_lost_redundancy(const struct scenario *before, const struct
 
 /* ---- topics that only the settings files have ---- */
 
-/* Returns the fewest replicas of the declared topics with this name. 0: none, or unknown. */
-static uint32_t declared_replicas(const struct cluster_shape *shape, uint32_t name)
+/* Returns the fewest replicas, or the lowest min ISR, of the declared topics with this name.
+ * 0: none, or unknown. */
+static uint32_t declared_value(const struct cluster_shape *shape, uint32_t name,
+                               enum shape_part part)
 {
     uint64_t least = UINT64_MAX;
     for (uint32_t i = 0; i < shape->topic_name_count; i++) {
         if (shape->topic_names[i].hash != name)
             continue;
-        const struct shape_count *own = &shape->topics[shape->topic_names[i].kind].replicas;
-        bool inherits = !own->value && own->state != SHAPE_UNREADABLE;
-        least = min_u64(least, inherits ? shape->facts[SHAPE_REPLICAS].value : own->value);
+        const struct shape_topic *topic = &shape->topics[shape->topic_names[i].kind];
+        uint32_t own = part == SHAPE_MIN_ISR ? topic->min_isr : topic->replicas.value;
+        bool inherits =
+            !own && (part == SHAPE_MIN_ISR || topic->replicas.state != SHAPE_UNREADABLE);
+        least = min_u64(least, inherits ? shape->facts[part].value : own);
     }
     return least == UINT64_MAX ? 0 : (uint32_t)least;
 }
@@ -123,8 +127,12 @@ const char *describe_lost_declared_replicas(const struct cluster_shape *before,
 {
     for (uint32_t i = 0; i < after->topic_name_count; i++) {
         const struct shape_topic *kind = &after->topics[after->topic_names[i].kind];
-        uint32_t old = declared_replicas(before, after->topic_names[i].hash);
-        uint32_t now = declared_replicas(after, after->topic_names[i].hash);
+        uint32_t name = after->topic_names[i].hash;
+        uint32_t old = declared_value(before, name, SHAPE_REPLICAS);
+        uint32_t now = declared_value(after, name, SHAPE_REPLICAS);
+        if (declared_value(after, name, SHAPE_MIN_ISR) == 1 &&
+            declared_value(before, name, SHAPE_MIN_ISR) > 1)
+            return "a declared topic now acknowledges writes that only its leader has";
         if (now && now < old)
             return describe_loss(
                 kind->count == 1 ? str("topic %s survives", str_escaped(kind->name))
