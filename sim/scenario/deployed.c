@@ -9,6 +9,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/config/lookup/gather.h"
+#include "sim/config/lookup/lookup.h"
 #include "sim/config/lookup/used_files.h"
 #include "sim/config/lookup/words.h"
 #include "sim/scenario/bind.h"

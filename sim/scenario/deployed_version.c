@@ -5,6 +5,7 @@
 
 #include "sim/base/hint.h"
 #include "sim/base/str.h"
+#include "sim/config/lookup/lookup.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/versions.h"
 

@@ -360,7 +360,7 @@ static bool resolve_settings_and_size(struct resolver *resolver)
         lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
     derive_cluster_shape(walk, &lookup->shape);
     derive_group_size(walk, &lookup->shape);
-    find_unread_acks(walk, &lookup->shape);
+    find_unread_acks(walk, lookup);
     if (lookup->shape.groups.count || has_member_statement(walk)) {
         lookup->relevance = FILE_OF_SYSTEM;
         resolver->walk->any_content = true;

@@ -94,11 +94,16 @@ bool check_producer_starts(const struct client_file *file, struct error *error)
 
 /* ---- acks that are not read ---- */
 
-void record_unread_acks(struct shape_count *acks, const struct occurrence *key, const char *file)
+static bool may_weaken_acks(const struct occurrence *key)
 {
     size_t prefix;
-    if (!ends_in_name(key->word, strlen(key->word), "acks", &prefix) ||
-        is_one_of("all -1", key->value) || (key->value && !*key->value))
+    return ends_in_name(key->word, strlen(key->word), "acks", &prefix) &&
+           !is_one_of("all -1", key->value) && (!key->value || *key->value);
+}
+
+void record_unread_acks(struct shape_count *acks, const struct occurrence *key, const char *file)
+{
+    if (!may_weaken_acks(key))
         return;
     uint64_t earlier = acks->hash;
     *acks = mark_value_unreadable(count_with_source(key, 0), "may weaken a producer's acks");
@@ -113,13 +118,26 @@ static bool is_for_tool(const struct config_scopes *scopes, uint32_t scope)
     return command && has_word(command->name, "console perf verifiable");
 }
 
-void find_unread_acks(const struct outline_walk *walk, struct cluster_shape *shape)
+/* Returns true if the line is in a client's file that a ConfigMap holds, and so is read. */
+static bool is_in_held_file(const struct lookup *lookup, uint32_t line)
+{
+    const struct source_file *manifest = outline_source(&lookup->outline, line);
+    const struct held_clients held = find_held_client_files(lookup, *manifest);
+    for (size_t file = 0; file < held.count; file++)
+        for (size_t i = 0; i < held.items[file].key_count; i++)
+            if (held.items[file].keys[i].line == line - manifest->lines_before)
+                return true;
+    return false;
+}
+
+void find_unread_acks(const struct outline_walk *walk, struct lookup *lookup)
 {
     bool has_producers = system_has_key_of_kind(walk, CLUE_ROLES);
     for (size_t i = 0; has_producers && i < walk->occurrence_count; i++) {
         const struct occurrence *key = &walk->occurrences[i];
-        if (key->form != FORM_TEXT && !key->may_be_value && !key->items &&
-            is_scope_active(&walk->scopes, key->scope) && !is_for_tool(&walk->scopes, key->scope))
-            record_unread_acks(&shape->acks, key, "");
+        if (key->form != FORM_TEXT && !key->may_be_value && !key->items && may_weaken_acks(key) &&
+            is_scope_active(&walk->scopes, key->scope) && !is_for_tool(&walk->scopes, key->scope) &&
+            !is_in_held_file(lookup, key->line))
+            record_unread_acks(&lookup->shape.acks, key, "");
     }
 }

@@ -2,7 +2,7 @@
 #ifndef SIM_CONFIG_LOOKUP_PRODUCER_RULES_H
 #define SIM_CONFIG_LOOKUP_PRODUCER_RULES_H
 
-#include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/resolver.h"
 
 struct client_file;
 
@@ -11,6 +11,6 @@ bool check_producer_starts(const struct client_file *file, struct error *error);
 /* Makes `acks` unknown if the key may weaken a producer's acknowledgements. `file` may be "". */
 void record_unread_acks(struct shape_count *acks, const struct occurrence *key, const char *file);
 /* Does so for each key outside the clients' own files, such as a container's variable. */
-void find_unread_acks(const struct outline_walk *walk, struct cluster_shape *shape);
+void find_unread_acks(const struct outline_walk *walk, struct lookup *lookup);
 
 #endif
