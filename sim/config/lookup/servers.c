@@ -450,10 +450,10 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
     bool is_tool = has_word(name, TOOL_WORDS) || is_companion_tool_name(walk->program, name);
     if (settings->is_client || command_has_word(entry, "grpc-proxy gateway"))
         return NO_SERVER;
-    /* An agent's role may be in a file that is not given, and one Vault may only unseal the others.
-     */
-    bool may_be_helper = is_one_of("server", walk->program->role) ||
-                         (has_word(name, "transit unseal unsealer") && !stateful);
+    /* The roles may be in a file that is not given, and one Vault may only unseal the others. */
+    bool may_be_helper =
+        (walk->program->role && (is_tool || is_one_of("server", walk->program->role))) ||
+        (has_word(name, "transit unseal unsealer") && !stateful);
     if (runs_server(walk, scope) && (settings->is_server || !may_be_helper))
         return SERVER;
     if (settings->is_server)
