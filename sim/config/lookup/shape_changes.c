@@ -327,6 +327,15 @@ static bool has_nothing_to_lose(const struct cluster_shape *old, enum gate_subje
            old->facts[SHAPE_BROKERS].value <= 1;
 }
 
+static const struct shape_count *unknown_of(const struct cluster_shape *shape,
+                                            enum gate_subject subject)
+{
+    const struct shape_count *const facts[GATE_SUBJECTS] = {[GATE_MEMBERS] = &shape->groups.unknown,
+                                                            [GATE_ROLES] = &shape->roles.unread,
+                                                            [GATE_ACKS] = &shape->acks};
+    return facts[subject] && facts[subject]->state == SHAPE_UNREADABLE ? facts[subject] : NULL;
+}
+
 static void report_subject(struct shape_pair *pair, enum gate_subject subject)
 {
     struct strs paths = {0};
@@ -337,23 +346,16 @@ static void report_subject(struct shape_pair *pair, enum gate_subject subject)
             if (one->subject == subject && is_weakened(pair, one) && (*one->path || !paths.count))
                 strs_add_once(&paths, *one->path ? one->path : "a key that the baseline had");
     }
+    /* A fact that both sides lack in the same way is no risk. */
+    const struct shape_count *old = unknown_of(pair->a, subject),
+                             *new = unknown_of(pair->b, subject);
+    if (!paths.count && new && (!old || old->hash != new->hash))
+        strs_add(&paths, str("%s (not understood)", *new->key ? new->key : "a Raft group's size"));
     if (!paths.count || pair->b->accepts_subject[subject] ||
         has_nothing_to_lose(pair->a, subject) || !begin_difference(pair, true))
         return;
     text_add(pair->text, "%s, whose change may %s", strs_and(strs_first(paths, PATHS_SHOWN)),
              subjects[subject].risk);
-    add_way_to_accept(pair, subjects[subject].names);
-}
-
-/* A fact that both sides lack in the same way is no risk. */
-static void report_unknown(struct shape_pair *pair, const struct shape_count *old,
-                           const struct shape_count *new, enum gate_subject subject)
-{
-    if (new->state != SHAPE_UNREADABLE || (old->state == new->state && old->hash == new->hash) ||
-        pair->b->accepts_subject[subject] || !begin_difference(pair, true))
-        return;
-    text_add(pair->text, "%s, which raftsim cannot read and which may %s",
-             *new->key ? new->key : "the size of a Raft group", subjects[subject].risk);
     add_way_to_accept(pair, subjects[subject].names);
 }
 
@@ -568,9 +570,6 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
         report_size_difference(&pair, part);
     for (enum gate_subject subject = 0; subject < GATE_SUBJECTS; subject++)
         report_subject(&pair, subject);
-    report_unknown(&pair, &a->groups.unknown, &b->groups.unknown, GATE_MEMBERS);
-    report_unknown(&pair, &a->roles.unread, &b->roles.unread, GATE_ROLES);
-    report_unknown(&pair, &a->acks, &b->acks, GATE_ACKS);
     report_weaker_group(&pair);
     for (uint32_t i = 0; i < a->unapplied_count; i++)
         report_overridden_difference(&pair, a->unapplied[i].key);
