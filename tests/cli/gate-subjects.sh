@@ -133,3 +133,8 @@ edits <<'ROWS'
 data-volume|another host volume|s/one/two/
 -|a task's resources|s/cpu = 3/cpu = 1/
 ROWS
+
+begin kraft sh 'kafka-topics.sh --create --topic a --replication-factor 3'
+edits <<<'+replicas|a reassignment that is not read|1a kafka-reassign-partitions.sh --execute --reassignment-json-file x'
+begin 'nats --nodes 3' sh 'nats stream add a --replicas 3'
+edits <<<'-|a benchmark with one replica|1a nats bench js pub x --replicas 1'

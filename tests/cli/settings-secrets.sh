@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 holds "no command prints or stores a password, wherever a random settings file has it" \
-    python3 -B tests/drawn/secrets_law.py "$program" "$folder" 0 "$(few_or_all 11 319)"
+    python3 -B tests/drawn/secrets_law.py "$program" "$folder" 0 "$(few_or_all 15 319)"
 
 # Arguments: claim, preset, file name, its lines.
 hides()

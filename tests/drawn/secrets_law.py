@@ -79,7 +79,7 @@ def helm_values(size: int, secrets: Secrets) -> str:
 
 
 def unsized(size: int, secrets: Secrets) -> str:
-    """raftsim cannot read the number of servers here, so it names the keys that became rarer."""
+    """raftsim cannot read the number of servers here, so any key may give it."""
     return "#!/bin/sh\n" + lines("etcd --election-timeout=1000 ", [" ".join(secrets("words"))] * size)
 
 

@@ -338,6 +338,9 @@ static bool is_key_of_subject(const struct outline_walk *walk, const struct occu
                               const struct key_rule *rule)
 {
     const struct config_scope *scope = &walk->scopes.items[key->scope];
+    if (rule->kind == GUARD_SIZE && scope->kind == SCOPE_COMMAND &&
+        scope->name_kind >= NAME_OF_TOOL)
+        return false; /* The system's own tools give the replicas of a Raft group. */
     if (rule->of_clients)
         return scope->kind != SCOPE_PROSE && !scopes_is_switched_off(&walk->scopes, key->scope);
     if (scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_TOPIC) ||

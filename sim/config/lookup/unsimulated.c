@@ -216,5 +216,12 @@ void record_unsimulated_settings(const struct resolver *resolver)
         }
     }
     map_close(&seen);
+    for (uint32_t i = 0; i < lookup->shape.topic_count; i++) {
+        const struct shape_count *replicas = &lookup->shape.topics[i].replicas;
+        shape_add_guard(&lookup->shape,
+                        (struct guard){GATE_REPLICAS, .id = (uint32_t)replicas->hash | 1,
+                                       .strength = -(replicas->state == SHAPE_UNREADABLE),
+                                       .path = "a topic's replicas (not understood)"});
+    }
     record_member_lists(walk, &lookup->shape);
 }
