@@ -639,7 +639,9 @@ static bool apply_server_files(struct deployment *deployment, struct gathered_fi
 {
     struct lookup *lookup = &deployment->lookup;
     struct system_setup setup;
+    lookup->records_guards = true;
     bool ok = lookup_find_settings(lookup, files->items, files->count, error);
+    record_skipped_files(files, &lookup->shape);
     for (size_t i = 0; ok && i < lookup->found_count; i++)
         ok = store_found_value(deployment, &lookup->found[i], error);
     if (ok && found && found->before_upgrade)
@@ -743,7 +745,8 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         found->shape.is_foreign = !any;
         memcpy(found->values, deployment->values, sizeof found->values);
         memcpy(found->lines, deployment->lines, sizeof found->lines);
-        record_skipped_files(&files, &found->shape);
+        if (!files.count)
+            record_skipped_files(&files, &found->shape);
         found->has_version = *deployment->image.version;
         text_add(&found->summary, "%s", describe_files(deployment, summary, &files, found));
         text_add(&found->settings, "%s", describe_files(deployment, without_facts, &files, found));

@@ -138,3 +138,15 @@ begin kraft sh 'kafka-topics.sh --create --topic a --replication-factor 3'
 edits <<<'+replicas|a reassignment that is not read|1a kafka-reassign-partitions.sh --execute --reassignment-json-file x'
 begin 'nats --nodes 3' sh 'nats stream add a --replicas 3'
 edits <<<'-|a benchmark with one replica|1a nats bench js pub x --replicas 1'
+
+begin rabbitmq yaml 'kind: RabbitmqCluster' 'spec:' ' replicas: 3' ' rabbitmq:' '  advancedConfig: |' '   [{ra, [{wal_max_size_bytes, 9}]}].'
+edits <<'ROWS'
++acks|a log that is not synced, in Erlang's terms|s/wal_max_size_bytes, 9/wal_sync_method, none/
+-|another of those terms|s/9/8/
+ROWS
+
+begin mongodb yaml 'kind: PerconaServerMongoDB' 'spec:' ' replsets: [{name: a, size: 3}]' ' sharding: {configsvrReplSet: {}, mongos: {}}'
+edits <<'ROWS'
++voters|a single config server|s/configsvrReplSet: {/&size: 1/
+-|a single router|s/mongos: {/&size: 1/
+ROWS

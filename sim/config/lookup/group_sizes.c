@@ -76,12 +76,14 @@ bool check_group_keys_spelling(const struct outline_walk *walk, struct error *er
     free(groups.items);
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *name = &walk->occurrences[i];
-        if (name->form != FORM_KEY || !is_scope_active(&walk->scopes, name->scope) ||
-            !entry_member(walk->scopes.items[name->scope].entry, "subjects mirror x-queue-type"))
-            continue;
-        for (size_t k = 0; k < walk->shape_key_count; k++)
-            if (walk->shape_keys[k]->is_of_one_group)
-                note_size_typo(&groups, name->word, walk->shape_keys[k]->name, name->line);
+        const struct entry *section = walk->scopes.items[name->scope].entry;
+        for (size_t k = 0; name->form == FORM_KEY && k < walk->shape_key_count; k++) {
+            const struct shape_key *key = walk->shape_keys[k];
+            if (key->is_of_one_group && is_typo_of(name->word, key->name) &&
+                is_scope_active(&walk->scopes, name->scope) &&
+                entry_member(section, "subjects mirror x-queue-type"))
+                note_size_typo(&groups, name->word, key->name, name->line);
+        }
     }
     return !groups.typo.word || refuse_typo(walk, &groups.typo, groups.typo.value, error);
 }

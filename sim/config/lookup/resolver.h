@@ -32,6 +32,7 @@ struct lookup {
     size_t shape_key_count;
     const struct danger *dangers[DANGERS_MAX];
     uint32_t danger_count;
+    bool records_guards;         /* false if the files are only being identified */
     struct server_images images; /* has inputs and results, which are set even after a refusal */
     /* Results: */
     enum file_relevance relevance; /* set even if the file is refused */

@@ -363,8 +363,8 @@ bool has_subject(const char *key)
     return false;
 }
 
-void record_guards(const struct outline_walk *walk, const struct occurrence *key,
-                   struct cluster_shape *shape)
+static void record_key(const struct outline_walk *walk, const struct occurrence *key,
+                       struct cluster_shape *shape)
 {
     bool is_inventory = walk->program && is_one_of(walk->program->words, key->word) && key->items;
     const char *nested = JOIN(".", key_of_scope(&walk->scopes.items[key->scope]), key->word);
@@ -390,6 +390,24 @@ void record_guards(const struct outline_walk *walk, const struct occurrence *key
         if (rule->rate || rule->otherwise != IGNORE)
             return;
     }
+}
+
+void record_guards(const struct outline_walk *walk, const struct occurrence *key,
+                   struct cluster_shape *shape)
+{
+    record_key(walk, key, shape);
+    /* RabbitMQ's advanced configuration is a list of Erlang's terms, such as {key, value}. */
+    char name[64], value[64];
+    for (const char *at = key->value && *key->value == '[' ? key->value : ""; *at; at++)
+        if (*at == '{' && sscanf(str("%.200s", at), "{ %63[a-z_] , %63[a-z_0-9]", name, value) == 2)
+            record_key(walk,
+                       &(struct occurrence){.form = FORM_PAIR,
+                                            .word = name,
+                                            .value = value,
+                                            .line = key->line,
+                                            .scope = key->scope,
+                                            .in_value = true},
+                       shape);
 }
 
 void record_member_lists(const struct outline_walk *walk, struct cluster_shape *shape)

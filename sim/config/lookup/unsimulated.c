@@ -199,7 +199,8 @@ void record_unsimulated_settings(const struct resolver *resolver)
             record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX)
             continue;
         struct str_scope strings = str_scope_begin();
-        record_guards(walk, occurrence, &lookup->shape);
+        if (lookup->records_guards)
+            record_guards(walk, occurrence, &lookup->shape);
         uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
         if (value && !occurrence->in_value && !is_source_of_version(&lookup->images, occurrence) &&
             !is_identity_or_topic_size(&walk->scopes, occurrence))

@@ -371,6 +371,8 @@ static void read_services(const struct outline_walk *walk, struct member_list *c
 /* Returns true for a key of any other tool that asks for an arbiter. A mere name does not. */
 static bool asks_for_arbiter(const struct outline_walk *walk, const struct occurrence *key)
 {
+    if (!has_word(key->word, "arbiter arbiters arbiteronly architecture mode role"))
+        return false;
     const struct entry *parent = walk->scopes.items[key->scope].entry;
     const struct entry *section = entry_member(parent, key->word);
     const char *value = key->items ? entry_text(section, "enabled") : key->value;
