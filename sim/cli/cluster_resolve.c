@@ -289,7 +289,8 @@ static uint64_t count_from_file_or_default(struct resolved_cluster *cluster,
         return stated->value;
     }
     if (stated->state != SHAPE_NOT_STATED)
-        origin->evidence = describe_filed_count(part, stated);
+        origin->evidence =
+            stated->value ? describe_filed_count(part, stated) : describe_count_source(stated);
     return stated->state == SHAPE_AT_LEAST ? max_u64(stated->value, assumed) : assumed;
 }
 
@@ -778,7 +779,8 @@ static void resolve_version(struct resolved_cluster *cluster)
         origin->evidence = "the preset's version";
 }
 
-static void resolve_acks(struct resolved_cluster *cluster, const struct settings *changes)
+static void resolve_acks(struct resolved_cluster *cluster, bool to_edit,
+                         const struct settings *changes)
 {
     struct cluster_spec *spec = &cluster->cluster_spec;
     const struct shape_count *acks = &cluster->found.shape.acks;
@@ -786,7 +788,8 @@ static void resolve_acks(struct resolved_cluster *cluster, const struct settings
     if (clients->acks_source.state)
         spec->origins[SPEC_ACKS] = origin_of_count(cluster, &clients->acks_source);
     if (spec->brokers)
-        take_unread_fact(spec, SPEC_ACKS, acks, "--set acks=VALUE");
+        take_unread_fact(spec, SPEC_ACKS, acks,
+                         to_edit ? "the producer's \"acks\"" : "--set acks=VALUE");
     for (uint32_t i = 0; changes && i < changes->count; i++) {
         const char *item = changes->items[i], *key = strstr(item, "acks=");
         if (key && (key == item || key[-1] == '.')) {
@@ -925,7 +928,7 @@ bool cluster_resolve_facts(struct resolved_cluster *cluster, const struct cluste
     cluster->found.shape.facts[SHAPE_VOTERS].simulated = (uint32_t)cluster_spec->nodes;
     cluster->found.shape.facts[SHAPE_BROKERS].simulated = (uint32_t)cluster_spec->brokers;
     resolve_version(cluster);
-    resolve_acks(cluster, changes);
+    resolve_acks(cluster, flags->to_edit, changes);
     note_contradicting_counts(cluster);
     build_reproducing_flags(cluster, flags, changes);
     bool ok = resolve_objectives(cluster, changes, error);

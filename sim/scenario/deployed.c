@@ -97,7 +97,7 @@ struct deployment {
     struct filed_clients clients;
     struct client_reading reading;
     struct image_choice image;
-    struct missing_facts missing;
+    const char *unknown;     /* the facts that the scenario must give; "" or NULL if none */
     struct paths overridden; /* keys of the scenario that win over the file */
 };
 
@@ -572,8 +572,6 @@ static const char *summarise_file(const struct deployment *deployment, const cha
     if (*other_system)
         nothing = str("no setting of %s found: %s", lookup->preset, other_system);
     return JOIN("; ", *found ? found : nothing,
-                IF(deployment->missing.replicas && *found, "assumed: %s",
-                   str_counted(deployment->missing.replicas, "replica")),
                 IF(deployment->overridden.count, "overridden by the scenario: %s",
                    strs_join(overridden, ", ")),
                 IF(*unused, "not used: %s", unused), with_facts ? deployment->image.words : "",
@@ -655,7 +653,7 @@ static bool apply_server_files(struct deployment *deployment, struct gathered_fi
         set_option(deployment, &setup.texts[i]);
     apply_broker_settings(deployment);
     if (!deployment->caller_sizes_cluster)
-        deployment->missing =
+        deployment->unknown =
             apply_topology_to_scenario(deployment->json, deployment->mark, &lookup->shape);
     return true;
 }
@@ -750,8 +748,8 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         found->has_version = *deployment->image.version;
         text_add(&found->summary, "%s", describe_files(deployment, summary, &files, found));
         text_add(&found->settings, "%s", describe_files(deployment, without_facts, &files, found));
-        if (deployment->missing.unknown && *deployment->missing.unknown)
-            text_add(&found->unknown, "%s", deployment->missing.unknown);
+        if (deployment->unknown && *deployment->unknown)
+            text_add(&found->unknown, "%s", deployment->unknown);
     }
     str_scope_end(scope);
     gathered_files_close(&files);
@@ -1331,6 +1329,12 @@ const char *broker_value_as_json(const char *name, const char *text)
 bool check_settings_file_not_empty(const struct scenario *scenario, struct error *error)
 {
     return !scenario->deployed_is_empty || refuse(error, "%s", scenario->deployed);
+}
+
+void scenario_ignore_unknown_facts(struct scenario *scenario)
+{
+    free(scenario->unknown_facts);
+    scenario->unknown_facts = NULL;
 }
 
 const char *broker_setting_for_key(const char *path, const char *value)

@@ -92,6 +92,9 @@ struct scenario;
  * only the defaults. */
 bool check_settings_file_not_empty(const struct scenario *scenario, struct error *error);
 
+/* For commands that judge only a change. They compare the unknown facts of the two sides. */
+void scenario_ignore_unknown_facts(struct scenario *scenario);
+
 /* Fails if the scenario names an unknown preset. A real system's settings can be interpreted only
  * if the preset says which system they are for. */
 bool check_preset_is_known(struct json *json, struct error *error);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/str.h"
+#include "sim/config/lookup/clues.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/scenario.h"
 
@@ -91,17 +92,17 @@ static const char *describe_unknown(const struct shape_count *count, const char 
                                     const char *key)
 {
     return IF(count->state == SHAPE_UNREADABLE && !count->is_overridden,
-              "the settings do not give %s (%s), so the scenario needs %s", fact,
+              "raftsim cannot tell %s from the settings (%s), so the scenario needs %s", fact,
               describe_count_source(count), key);
 }
 
 /* Gives each topic that has no replication factor, except the offsets topic, the one of its
  * declaration or else the brokers' default, capped at what is possible. Records a value that the
- * scenario overrides. */
-static struct missing_facts add_replication_factors(struct json *json, struct json_mark mark,
-                                                    uint32_t brokers, struct cluster_shape *shape)
+ * scenario overrides. Returns a clause on the first topic whose factor is unknown, or "". */
+static const char *add_replication_factors(struct json *json, struct json_mark mark,
+                                           uint32_t brokers, struct cluster_shape *shape)
 {
-    struct missing_facts missing = {.unknown = ""};
+    const char *unknown = "";
     struct shape_count *usual = &shape->facts[SHAPE_REPLICAS];
     cJSON *topics = json_member(json->root, "topics");
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next) {
@@ -116,14 +117,13 @@ static struct missing_facts add_replication_factors(struct json *json, struct js
         factor.is_overridden = json_member(topic, "replication_factor") != NULL;
         if (possible && !factor.is_overridden)
             add_count_member(json, mark, topic, "replication_factor", possible);
-        if (!*missing.unknown)
-            missing.unknown =
-                describe_unknown(&factor, str("the replicas of %s", str_escaped(name)),
-                                 "its \"replication_factor\"");
+        if (!factor.state)
+            factor = mark_value_unreadable(factor, "Kafka's default is 1");
+        if (!*unknown)
+            unknown = describe_unknown(&factor, str("the replicas of %s", str_escaped(name)),
+                                       "its \"replication_factor\"");
         uint32_t simulated =
             read_count(topic, "replication_factor", (uint32_t)min_u64(brokers, DEFAULT_FACTOR));
-        if (!factor.state && !factor.is_overridden)
-            missing.replicas = simulated;
         if (!declared || !declared->replicas.state)
             mark_if_overridden(usual, simulated);
         else if (simulated != factor.value)
@@ -131,7 +131,7 @@ static struct missing_facts add_replication_factors(struct json *json, struct js
     }
     if (!topics)
         mark_if_overridden(usual, 0);
-    return missing;
+    return unknown;
 }
 
 static bool has_producer_without_acks(const cJSON *root)
@@ -191,8 +191,8 @@ static void add_roles(struct json *json, struct json_mark mark, uint32_t voters,
     }
 }
 
-struct missing_facts apply_topology_to_scenario(struct json *json, struct json_mark mark,
-                                                struct cluster_shape *shape)
+const char *apply_topology_to_scenario(struct json *json, struct json_mark mark,
+                                       struct cluster_shape *shape)
 {
     struct shape_count *file_counts = shape->facts;
     cJSON *cluster = json_member(json->root, "cluster");
@@ -203,7 +203,7 @@ struct missing_facts apply_topology_to_scenario(struct json *json, struct json_m
         add_node_and_zone_counts(json, mark, cluster, file_counts);
     uint32_t nodes = read_count(cluster, "nodes", 0);
     if (!nodes)
-        return (struct missing_facts){0};
+        return "";
     uint32_t controllers = read_count(cluster, "controllers", 0);
     uint32_t brokers =
         read_count(cluster, "brokers", controllers < nodes ? nodes - controllers : nodes);
@@ -218,10 +218,10 @@ struct missing_facts apply_topology_to_scenario(struct json *json, struct json_m
     mark_if_overridden(&file_counts[SHAPE_COMBINED], voters + brokers > nodes);
     mark_if_overridden(&file_counts[SHAPE_ZONES], read_count(cluster, "zones", 0));
     shape->acks.is_overridden = !has_producer_without_acks(json->root);
-    struct missing_facts missing = add_replication_factors(json, mark, brokers, shape);
-    missing.unknown =
-        JOIN("; ", describe_unknown(&shape->groups.unknown, "the voters", "\"cluster.voters\""),
-             describe_unknown(&shape->roles.unread, "the roles", "\"cluster.arbiters\""),
-             missing.unknown, describe_unknown(&shape->acks, "a producer's acks", "\"acks\""));
-    return missing;
+    const char *replicas = add_replication_factors(json, mark, brokers, shape);
+    return JOIN(
+        "; ",
+        describe_unknown(&shape->groups.unknown, "the Raft group's size", "\"cluster.voters\""),
+        describe_unknown(&shape->roles.unread, "the roles", "\"cluster.arbiters\""), replicas,
+        describe_unknown(&shape->acks, "the acks", "a producer's \"acks\""));
 }

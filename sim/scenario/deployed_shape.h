@@ -5,17 +5,11 @@
 #include "sim/base/json.h"
 #include "sim/config/lookup/shape.h"
 
-/* What neither the files nor the scenario give. The strings belong to the current scope. */
-struct missing_facts {
-    const char
-        *unknown;      /* clauses that name the keys which the scenario needs; "" or NULL if none */
-    uint32_t replicas; /* the factor that a topic gets because no file mentions one, or 0 */
-};
-
 /* Adds the node, zone and replica counts from `shape` where the scenario omits them. Errors in the
  * added counts are reported at `mark`. If the scenario has a different count, the scenario wins,
- * and the file's count is marked as overridden in `shape`. */
-struct missing_facts apply_topology_to_scenario(struct json *json, struct json_mark mark,
-                                                struct cluster_shape *shape);
+ * and the file's count is marked as overridden in `shape`. Returns which unknown facts the scenario
+ * must still give, or "". */
+const char *apply_topology_to_scenario(struct json *json, struct json_mark mark,
+                                       struct cluster_shape *shape);
 
 #endif

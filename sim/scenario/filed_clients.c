@@ -4,12 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/client_files.h"
 #include "sim/config/lookup/producer_rules.h"
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/words.h"
 #include "sim/scenario/kafka_names.h"
+#include "sim/scenario/versions.h"
 
 static const struct client_kind_row {
     uint32_t bit;
@@ -127,7 +129,10 @@ static bool add_client(struct client_reading *reading, const struct client_file 
     }
     strs_add(&reading->found,
              str("a %s with %s", kind->noun, found.count ? strs_and(found) : "default settings"));
-    return kind->bit != FOR_PRODUCER || check_producer_starts(file, error);
+    const struct preset *preset =
+        preset_named_in(json_member(json_member(reading->root, "cluster"), "raft"));
+    return kind->bit != FOR_PRODUCER ||
+           check_producer_starts(file, starts_with(preset->name, "kraft-3"), error);
 }
 
 /* Returns the value that the model uses instead of the key's, or NULL if they do not differ. */

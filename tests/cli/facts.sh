@@ -18,7 +18,7 @@ tells "an unknown number of brokers is the smallest that the files allow" "broke
 printf '%s\n' process.roles=broker log.dirs=/data default.replication.factor=2 offsets.topic.replication.factor=2 >two.properties
 expect "  also below three" 0 "$program" new --preset kraft --settings two.properties
 holds "  which new writes" json_has '.cluster.nodes == ["b1", "b2", "c1", "c2", "c3"]'
-holds "  and it names its assumptions" has_row "controllers 3 unknown: add --nodes"
+holds "  and it names its assumptions" has_row "controllers 3? unknown: add --nodes"
 
 echo KAFKA_BROKER_SESSION_TIMEOUT_MS=9000 >kafka.env
 expect "unknown controllers and replicas leave a test undecided" 6 test_crash kraft --settings kafka.env --format json
@@ -70,8 +70,11 @@ holds "  and the verdict names the key" judged UNDECIDED replication_factor
 expect "  but a gate judges a change beside it" 0 "$program" compare lost.json --settings app --settings app --seeds 1..2
 grep -v -e default.replication -e min.insync server.properties >plain.properties
 expect "a server's own file that omits the factor means one replica" 1 "$program" run lost.json --settings plain.properties
-expect "a file that is not the whole configuration leaves the scenario's default" 0 "$program" run lost.json --settings kafka.env
-tells "  and says so" "assumed: 3 replicas"
+expect "a file that is not the whole configuration leaves the factor unknown" 6 "$program" run lost.json --settings kafka.env
+expect "  also for a strict test" 6 "$program" test lost.json --settings kafka.env --strict --runs 2
+expect "  but not for a baseline" 0 "$program" baseline save lost.json --settings kafka.env --runs 2
+expect "  nor for its check" 0 "$program" baseline check lost.json --settings kafka.env
+rm lost.baseline*
 
 # ---- acks ----
 
@@ -86,6 +89,8 @@ expect "  until they are given" 0 "$program" run lost.json --set acks=all
 expect "  as a test takes them too" 0 test_crash kraft --settings app --set acks=all
 write_app 'environment: {SPRING_KAFKA_PRODUCER_ACKS: all}'
 expect "acks=all is what raftsim assumes" 0 test_crash kraft --settings app
+write_app 'environment: {MAX_PENDING_ACKS: 1000}'
+expect "a number of acknowledgements is no such setting" 0 test_crash kraft --settings app
 write_app 'command: kafka-producer-perf-test.sh --topic t --producer-props acks=1'
 expect "a benchmark sets no acks" 0 test_crash kraft --settings app
 rm app/compose.yaml
@@ -94,7 +99,7 @@ expect "a client's key for acks that raftsim does not know is undecided" 6 test_
 
 # ---- producers that would not start ----
 
-new_with_producer() { tr ' ' '\n' <<<"$1" >producer.properties && "$program" new --preset kraft --settings producer.properties; }
+new_with_producer() { tr ' ' '\n' <<<"$1" >producer.properties && "$program" new --preset "${2:-kraft}" --settings producer.properties; }
 while IFS='|' read -r settings reason; do
     expect "a producer refuses $settings" 2 new_with_producer "$settings"
     holds "  and the message says why" complained "producer.properties:[0-9]*:1: .*$reason"
@@ -117,4 +122,7 @@ acks=1 retries=0
 max.in.flight.requests.per.connection=5
 max.in.flight.requests.per.connection=6 enable.idempotence=false
 message.timeout.ms=5000 max.in.flight.requests.per.connection=100
+delivery.timeout.ms=5000 request.timeout.ms=5000 linger.ms=${LINGER}
 LIST
+expect "Kafka 3's producer does not linger, and gives up idempotence" 0 \
+    new_with_producer 'delivery.timeout.ms=30000 max.in.flight.requests.per.connection=6' kraft-3.9

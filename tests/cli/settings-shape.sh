@@ -19,7 +19,7 @@ expect "--set may give a setting that the file lacks" 0 "$program" run timers.js
 holds "which overrides nothing" lacks "overrides"
 printf 'min.insync.replicas=1\n' >server.properties
 plan isr '{"duration": "5s", "cluster": {"nodes": 4, "controllers": 1, "raft": {"preset": "kraft-4.0", "settings": "server.properties"}},
-    "topics": [{"name": "a", "partitions": 1}]}'
+    "topics": [{"name": "a", "partitions": 1, "replication_factor": 3}]}'
 expect "--set may override a broker's setting" 0 "$program" run isr.json --set min.insync.replicas=2
 tells "and the settings line says that too" "--set overrides min.insync.replicas"
 

@@ -368,6 +368,7 @@ static int begin_job(struct job *job, bool saves, struct paths *exercised,
                       &job->error) ||
         !check_settings_file_not_empty(&job->scenario, &job->error))
         return refused(job, STATUS_USAGE);
+    scenario_ignore_unknown_facts(&job->scenario);
     return saves ? save(job, output) : run_check(job, exercised);
 }
 

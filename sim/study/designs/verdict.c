@@ -592,12 +592,14 @@ static void choose_by_objectives(struct design_comparison *all, const struct ran
     strs_add(&all->verdict, strs_join(others, " "));
 }
 
-static bool has_unknown_facts(const struct design_comparison *all)
+/* Returns what the first design that may not be the user's cluster lacks, or "". */
+static const char *describe_unknown_design(const struct design_comparison *all)
 {
     for (size_t i = 0; i < all->count; i++)
         if (*describe_missing_facts(all->designs[i].cluster))
-            return true;
-    return false;
+            return SENTENCES(str("%s may not be your cluster.", name_of(all, i)),
+                             describe_missing_facts(all->designs[i].cluster));
+    return "";
 }
 
 void judge_designs(struct design_comparison *all)
@@ -611,8 +613,7 @@ void judge_designs(struct design_comparison *all)
         return;
     }
     const struct ranking ranking = rank_designs(all);
-    if (has_unknown_facts(all))
-        strs_add(&all->verdict, "A design may not be your cluster: its settings lack a fact.");
+    strs_add(&all->verdict, describe_unknown_design(all));
     if (all->has_objectives)
         choose_by_objectives(all, &ranking);
     strs_add(&all->verdict, describe_base(&ranking));
@@ -635,7 +636,7 @@ enum verdict designs_gate(const struct design_comparison *all)
     if (!all->complete)
         return VERDICT_UNDECIDED;
     if (!all->has_objectives || all->chosen)
-        return !all->chosen && has_unknown_facts(all) ? VERDICT_UNDECIDED : VERDICT_PASS;
+        return !all->chosen && *describe_unknown_design(all) ? VERDICT_UNDECIDED : VERDICT_PASS;
     for (const struct design *one = all->designs; one < all->designs + all->count; one++)
         if (!one->missed.count)
             return VERDICT_UNDECIDED;

@@ -174,7 +174,8 @@ void print_table_of_facts(const struct cluster_spec *given, struct doc *doc)
     for (size_t i = 0; i < countof(facts); i++)
         for (const struct spec_value *one = values; one < values + count; one++)
             if (one->property == facts[i] && is_in_table_of_facts(given, one->property))
-                GRID_ROW(&grid, one->name, str("%s", one->value), describe_origin(&one->origin));
+                GRID_ROW(&grid, one->name, str("%s%s", one->value, IF(one->origin.needs, "?")),
+                         describe_origin(&one->origin));
     if (given->file && given->shape->roles.non_voters)
         grid_note(&grid, 0,
                   str("Not simulated: %s without a vote.",
@@ -193,10 +194,12 @@ const char *describe_unknown_facts(const struct cluster_spec *given,
                                    const struct cluster_spec *except)
 {
     const char *const names[SPEC_PROPERTIES] = {
-        [SPEC_VOTERS] = given->brokers ? "the number of controllers" : "the number of voters",
+        [SPEC_VOTERS] = given->assumed_group ? "the size of a Raft group"
+                        : given->brokers     ? "the number of controllers"
+                                             : "the number of voters",
         [SPEC_REPLICAS] = "your topics' replication factor",
         [SPEC_ROLES] = "the members' roles",
-        [SPEC_ACKS] = "a producer's acks"};
+        [SPEC_ACKS] = "acks that raftsim can read"};
     struct strs unknown = {0};
     for (size_t i = 0; i < countof(facts); i++) {
         const char *flag = given->origins[facts[i]].needs;

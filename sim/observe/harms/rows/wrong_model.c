@@ -13,8 +13,7 @@ static struct harm_sign detect_wrong_model(const struct harm_view *view)
     const struct scenario *scenario = view->cluster->scenario;
     bool wrong_role = scenario->has_restrictions &&
                       !preset_has_role(scenario->preset, scenario_has_arbiters(scenario));
-    return (struct harm_sign){.count = count_wrong_topics(scenario) + wrong_role +
-                                       (scenario->unknown_facts != NULL)};
+    return (struct harm_sign){.count = count_wrong_topics(scenario) + wrong_role};
 }
 
 static const char *describe_wrong_model(const struct harm_view *view,
@@ -23,8 +22,6 @@ static const char *describe_wrong_model(const struct harm_view *view,
     const struct scenario *scenario = view->cluster->scenario;
     const char *preset = scenario->preset;
     (void)result;
-    if (scenario->unknown_facts)
-        return str("%s", scenario->unknown_facts);
     if (count_wrong_topics(scenario))
         return str("the run did not test the %ss of %s", preset_group_unit(preset), preset);
     return str("this cluster cannot be built, because %s has no %s", preset,
@@ -35,12 +32,11 @@ static const char *describe_wrong_model(const struct harm_view *view,
 
 const struct harm harm_wrong_model = {
     .name = "wrong-model",
-    .title = "a cluster that may not be the real one",
-    .predicate = "simulated a cluster that may not be the real one",
+    .title = "topics or roles that this system lacks",
+    .predicate = "used topics or roles that this system lacks",
     .help =
         "the scenario has \"topics\", but the preset's system has one Raft group per partition; "
-        "or it has \"never_lead\", \"arbiters\" or \"delayed\", but the system lacks that role; "
-        "or its settings files leave a fact of the cluster unknown",
+        "or it has \"never_lead\", \"arbiters\" or \"delayed\", but the system lacks that role",
     .metric = "topics.wrong_model",
     .kind = HARM_EVENT,
     .find = detect_wrong_model,
