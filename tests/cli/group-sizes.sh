@@ -26,7 +26,7 @@ done <<'END'
 2|nats|a.tf|  in Terraform|resource "jetstream_stream" "a" {\n  subjects = ["a"]\n  replicas = 2\n}
 2|nats|a.sh|  in a command|nats -s nats://n1 stream add a --subjects a --replicas 2
 1|nats|a.sh|  in a command without flags|nats kv add a
-3|nats|a.sh|  after an edit|nats str add a --defaults\nnats str edit a --replicas=3 -f
+2|nats|a.sh|  after an edit|nats str add a --replicas=3\nnats str edit a --replicas=2 -f
 2|nats|a.yaml|  in a job's script|services:\n  init: {image: natsio/nats-box, command: [sh, -c, "nats stream add a --replicas=2"]}
 3|nats|a.sh|a consumer does not set the voters|nats stream add a --replicas 3\nnats consumer add a b --replicas 1
 1|nats|a.yaml|a stream has no more voters than servers|config: {cluster: {enabled: false}}\nstreams: [{name: a, subjects: [a], replicas: 3}]

@@ -17,9 +17,9 @@ counts()
 pods=('  selector: {}' '  template: {spec: {containers: [{name: main, image: etcd}]}}')
 counts "a block in the comments of a plain file is no block" etcd plain.yaml 4 \
     'kind: StatefulSet' 'spec:' '  # {{ if .Values.big }}' '  replicas: 4' '  # {{ end }}' "${pods[@]}"
-counts "  but it is one in a template" etcd chart.yaml unknown 'kind: StatefulSet' 'metadata: {name: "{{ .Release.Name }}"}' \
+counts "  nor is it one in a template" etcd chart.yaml 4 'kind: StatefulSet' 'metadata: {name: "{{ .Release.Name }}"}' \
     'spec:' '  # {{ if .Values.big }}' '  replicas: 4' '  # {{ end }}' "${pods[@]}"
-counts "  unless it has no end" etcd values.yaml 4 'fullnameOverride: "{{ .Release.Name }}"' '# as in {{ if }}' 'replicaCount: 4'
+counts "  with or without an end" etcd values.yaml 4 'fullnameOverride: "{{ .Release.Name }}"' '# as in {{ if }}' 'replicaCount: 4'
 server='<server><id>1</id><hostname>k</hostname><port>9234</port></server>'
 while IFS=';' read -r what before after; do
     counts "$what leaves the number of members unknown" keeper keeper.xml.tpl unknown \

@@ -39,7 +39,7 @@ printf 'rs.initiate()\nrs.add("b")\n// rs.add("c")\nrs.addArb("d")\n' >"$folder/
 expect "an arbiter that a script adds counts too" 1 crash mongodb added.js
 tells "  but no member in a comment" "3 voters" "n3 is an arbiter read: rs.addArb, line 4"
 { cat "$folder/plain.js"; printf 'c = rs.conf()\nc.members[1].priority = 0\nc.members[2].priority = 0\n'; } >"$folder/edited.js"
-expect "so do priorities that a script changes" 1 crash mongodb edited.js
+expect "priorities that a script changes are undecided" 6 crash mongodb edited.js
 members variable '' ', priority: wanted'
 expect "a role that is not a literal is undecided" 6 crash mongodb variable.js
 
@@ -73,7 +73,8 @@ plan quiet '{"duration": "30s", "cluster": {"raft": {"preset": "mongodb", "setti
 cp "$folder/arbiter.js" "$folder/deployed.js"
 expect "so does a baseline, even of a scenario without faults" 6 "$program" baseline check "$folder/quiet.json" --jobs 1
 tells "  because less is survived" "survive the loss of 0 nodes instead of 1"
-cp "$folder/edited.js" "$folder/deployed.js"
+members one-leader ', priority: 0' ', priority: 0'
+cp "$folder/one-leader.js" "$folder/deployed.js"
 expect "  as it is if only one member may lead" 6 "$program" baseline check "$folder/quiet.json" --jobs 1
 tells "  although all have a log" "survive the loss of 0 nodes instead of 1"
 

@@ -36,8 +36,8 @@ struct shape_count mark_value_unreadable(struct shape_count count, const char *w
     return count;
 }
 
-/* Returns true if a loop or a condition decides the value, or which items it has. An expression
- * on the line before or after an item may add more. */
+/* Returns true if a template's loop or condition decides the value or its items. A template's
+ * expression on the line next to an item counts too, because it may expand to further items. */
 static bool is_conditional(const struct outline_walk *walk, const struct occurrence *occurrence)
 {
     const bool *conditional = walk->outline->conditional;
@@ -164,10 +164,8 @@ static struct shape_count contradiction_between(const struct outline_walk *walk,
                                         outline_line(walk->outline, b.line), b.value));
 }
 
-/* Likewise for the voters that the settings name, and the servers that the file deploys. */
-static struct shape_count contradiction_with_servers(const struct outline_walk *walk,
-                                                     struct shape_count named,
-                                                     struct shape_count deployed)
+struct shape_count contradiction_with_servers(const struct outline_walk *walk,
+                                              struct shape_count named, struct shape_count deployed)
 {
     struct shape_count count = contradiction_between(walk, named, deployed);
     count.named = named.value;
@@ -490,7 +488,8 @@ static bool is_whole_chart(const struct outline_walk *walk, const struct server_
     return has_values;
 }
 
-void derive_cluster_shape(const struct outline_walk *walk, struct cluster_shape *shape)
+bool derive_cluster_shape(struct outline_walk *walk, struct cluster_shape *shape,
+                          struct error *error)
 {
     struct evidence evidence = {0};
     struct shape_count *facts = shape->facts;
@@ -516,7 +515,7 @@ void derive_cluster_shape(const struct outline_walk *walk, struct cluster_shape 
         if (started.state && !servers.voters.state && started.value >= facts[SHAPE_VOTERS].value)
             facts[SHAPE_VOTERS] = started;
     }
-    read_voter_roles(walk, shape);
+    bool ok = read_voter_roles(walk, shape, error);
     derive_broker_count(&evidence, &servers, facts);
     facts[SHAPE_ZONES] = derive_zone_count(&evidence, facts);
     record_unread_inputs(walk, &servers, shape);
@@ -538,6 +537,7 @@ void derive_cluster_shape(const struct outline_walk *walk, struct cluster_shape 
     map_close(&evidence.joined);
     map_close(&evidence.voting);
     map_close(&evidence.zone_sizes);
+    return ok;
 }
 
 /* ---- servers without Raft ---- */

@@ -51,10 +51,10 @@ bool check_servers_use_raft(const struct outline_walk *walk, bool has_defaults_m
 /* Fills in shape->topics. Fails if there are too many kinds of topic. */
 bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape *shape,
                           struct error *error);
-/* Fills in shape->roles. Call it once the voters are counted: a script may add some. */
-void read_voter_roles(const struct outline_walk *walk, struct cluster_shape *shape);
-/* Fails if a member has a misspelled key for its role, or if MongoDB would refuse the members. */
-bool check_role_keys_spelling(const struct outline_walk *walk, struct error *error);
+/* Fills in shape->roles and walk->has_members. Call it once the voters are counted: a script may
+ * add some. Fails if a member's key for a role is misspelled, or if MongoDB would refuse the
+ * members. */
+bool read_voter_roles(struct outline_walk *walk, struct cluster_shape *shape, struct error *error);
 /* Returns true if a member's key with this value gives it a role, as "priority" 0 does. */
 bool is_role_setting(const struct voter_roles *roles, const char *key, const char *value);
 /* Returns true if this item of a member list is a member, and has a vote. */
@@ -92,8 +92,14 @@ struct server_count count_deployed_servers(const struct outline_walk *walk);
 /* Counts the commands that start servers. There is no state unless they show one whole cluster. */
 struct shape_count count_started_servers(const struct outline_walk *walk);
 /* Fills in the cluster's numbers of voters, brokers, zones and replicas from the keys that `walk`
- * found. In a server's whole configuration, omitted keys have their defaults. */
-void derive_cluster_shape(const struct outline_walk *walk, struct cluster_shape *shape);
+ * found. In a server's whole configuration, omitted keys have their defaults. Fails as
+ * read_voter_roles does, but fills in the shape even then. */
+bool derive_cluster_shape(struct outline_walk *walk, struct cluster_shape *shape,
+                          struct error *error);
+/* Returns `named` marked as unreadable, because the files deploy another number of servers. */
+struct shape_count contradiction_with_servers(const struct outline_walk *walk,
+                                              struct shape_count named,
+                                              struct shape_count deployed);
 
 /* Returns true if the key appears under one of the paths where it takes effect, such as
  * "/server/ha", and its section is not disabled. For a key that has `needs`, the key's own section

@@ -46,6 +46,9 @@ static bool list_files(struct paths *files, const char *path, struct map *folder
     struct paths entries = {0};
     *map_put(folders, status.st_dev, status.st_ino, 0) = FOLDER_OPEN;
     bool ok = paths_add_entries(&entries, path, error);
+    const char *hidden = str("%s%s.bootstrap.yaml", path, IF(!ends_with(path, "/"), "/"));
+    if (path_is_regular(hidden)) /* Redpanda's file for the settings of the whole cluster */
+        paths_add(&entries, hidden);
     for (size_t i = 0; ok && i < entries.count; i++)
         if (is_one_of(SKIPPED_FOLDERS, path_basename(entries.items[i])))
             paths_add(files, entries.items[i]);

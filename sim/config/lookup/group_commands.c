@@ -27,52 +27,48 @@ static const struct verb {
     enum {
         EDITS,   /* without a size, nothing changes */
         CREATES, /* without a size, the group has `if_omitted`, or else the cluster's default */
-        HIDES,   /* without a size, the size is unknown */
-        STRANGE  /* with a size, the size is unknown */
+        UNKNOWN, /* the size is unknown, unless `size` gives it */
+        UNKNOWN_IF_SET /* the size is unknown if the command has `size` */
     } effect;
     uint32_t if_omitted;
-    uint8_t name_at, size_at; /* positions among the operands; a `size_at` of 0 is none */
-    bool keeps_default;
-    const char *file; /* flags that name a file with the size */
+    uint8_t name_at; /* the position of the group's name among the operands */
 } verbs[] = {
     // clang-format off
-    {"nats", "nats", {STREAM, "add create new"}, "stream", "--replicas", CREATES, .if_omitted = 1,
-     .file = "--config"},
-    {"nats", "nats", {STREAM, "edit update"}, "stream", "--replicas", .file = "--config"},
+    {"nats", "nats", {STREAM, "add create new"}, "stream", "--replicas", CREATES, .if_omitted = 1},
+    {"nats", "nats", {STREAM, "edit update"}, "stream", .size = "--replicas"},
     {"nats", "nats", {STREAM, "copy cp"}, "stream", "--replicas", .name_at = 1},
-    {"nats", "nats", {STREAM " backup account", "restore"}, "stream", "--replicas", HIDES,
-     .file = "--config"},
+    {"nats", "nats", {STREAM " backup account", "restore"}, "stream", "--replicas",
+     .effect = UNKNOWN},
     {"nats", "nats", {STREAM, "find query cluster c"}, .noun = "stream"},
     {"nats", "nats", {CONSUMER, "add create new edit update"}, "consumer", .size = "--replicas"},
     {"nats", "nats", {"kv", "add new"}, "bucket", "--replicas", CREATES, .if_omitted = 1},
     {"nats", "nats", {"object obj", "add"}, "bucket", "--replicas", CREATES, .if_omitted = 1},
     {"nats", "nats", {"kv object obj", "edit"}, "bucket", .size = "--replicas"},
-    {"nats", "nats", {STREAM " kv object obj", ANY}, "stream", "--replicas", .effect = STRANGE},
+    {"nats", "nats", {STREAM " kv object obj", ANY}, "stream", "--replicas",
+     .effect = UNKNOWN_IF_SET},
     {"redpanda kafka", "rpk", {"topic", "create"}, "topic", "--replicas -r", .effect = CREATES},
     {"redpanda", "rpk", {"topic", "alter-config"}, "topic", .size = "replication.factor"},
-    {"redpanda", "rpk", {"topic", ANY}, "topic", "--replicas", .effect = STRANGE},
+    {"redpanda", "rpk", {"topic", ANY}, "topic", "--replicas", .effect = UNKNOWN_IF_SET},
     {"redpanda", "rpk", {"cluster redpanda", "config", "set"},
      .size = "default_topic_replications"},
-    {"redpanda", "rpk", {"cluster", "config", "import"}, .effect = HIDES, .file = "-f --filename"},
+    {"redpanda", "rpk", {"cluster", "config", "import"}, .effect = UNKNOWN},
     {"redpanda", "topics", {"--create"}, "topic", "--replication-factor", .effect = CREATES},
     {"redpanda", "configs", {"--alter"}, "topic", .size = "replication.factor"},
     {"kafka", "topics", {"--create"}, "topic", .size = "--replication-factor"},
-    {"redpanda kafka", "reassign", {"--execute"}, "topic", .effect = HIDES},
+    {"redpanda kafka", "reassign", {"--execute"}, "topic", .effect = UNKNOWN},
     {"tikv", "pd ctl", {"config", "set"}, .size = "max-replicas"},
-    {"tikv", "pd ctl", {"config", "placement-rules", "save"}, "rule", .effect = HIDES},
-    {"tikv", "placement", {"rule-bundle", "set save"}, "rule", .effect = HIDES},
-    {"rabbitmq", "queues", {"shrink delete_member"}, "queue", .effect = HIDES},
-    {"rabbitmq", "rabbitmqctl", {"eval"}, .size = "quorum_cluster_size", STRANGE},
+    {"tikv", "pd ctl", {"config", "placement-rules", "save"}, "rule", .effect = UNKNOWN},
+    {"tikv", "placement", {"rule-bundle", "set save"}, "rule", .effect = UNKNOWN},
+    {"rabbitmq", "queues", {"shrink delete_member"}, "queue", .effect = UNKNOWN},
+    {"rabbitmq", "rabbitmqctl", {"eval"}, .size = "quorum_cluster_size", .effect = UNKNOWN_IF_SET},
     {"cockroach", "cockroach", {"start-single-node"}, .effect = CREATES, .if_omitted = 1},
-    {"yugabyte", "admin", {"modify_placement_info"}, .effect = HIDES, .size_at = 1},
-    {"yugabyte", "admin", {"modify_table_placement_info"}, "table", .effect = HIDES},
+    {"yugabyte", "admin", {"modify_placement_info"}, .effect = UNKNOWN},
+    {"yugabyte", "admin", {"modify_table_placement_info"}, "table", .effect = UNKNOWN},
     {"yugabyte", "yugabyted", {"configure", "data_placement"}, .size = "--rf"},
     {"yugabyte", "ctl", {"create start"}, .size = "--rf"},
-    {"kudu", "kudu", {"table", "set_replication_factor"}, "table", .effect = HIDES, .name_at = 1,
-     .size_at = 2, .keeps_default = true},
-    {"kudu", "kudu", {"table", "create"}, "table", "num_replicas", .name_at = 2,
-     .keeps_default = true},
-    {"kudu", "kudu", {"tablet", "change_config", "remove_replica"}, "tablet", .effect = HIDES},
+    {"kudu", "kudu", {"table", "set_replication_factor"}, "table", .effect = UNKNOWN},
+    {"kudu", "kudu", {"table", "create"}, "table", "num_replicas", .effect = UNKNOWN_IF_SET},
+    {"kudu", "kudu", {"tablet", "change_config", "remove_replica"}, "tablet", .effect = UNKNOWN},
     // clang-format on
 };
 
@@ -121,18 +117,20 @@ static struct strs list_operands(const struct entry *verb)
     return operands;
 }
 
-/* Returns the argument that gives the size; the last one wins. It has no word if there is none. */
+/* Returns the argument that gives the size; the last one wins. It has no word if there is none. A
+ * flag is a whole word, while a key may stand anywhere in one. */
 static struct occurrence find_size(const struct verb *verb, const struct entry *words,
                                    struct declared_groups *groups)
 {
     struct occurrence found = {0};
     for (const struct entry *item = words->first; verb->size && item; item = item->next) {
         const char *word = word_of(item);
-        bool is_short = is_flag(word) && word[1] != '-';
-        for (size_t size; (size = is_short ? strlen("-r") : find_next_name(&word)); word += size) {
-            word += starts_with(word, "redpanda.") ? strlen("redpanda.") : 0;
-            size = is_short ? size : name_size(word);
+        size_t flag = !is_flag(word) ? 0 : word[1] == '-' ? strcspn(word, "=") : strlen("-r");
+        bool wants_flag = is_flag(verb->size);
+        word += wants_flag ? 0 : flag;
+        for (size_t size; (size = wants_flag ? flag : find_next_name(&word)); word += size) {
             const char *name = str("%.*s", (int)size, word), *value = word + size;
+            name += starts_with(name, "redpanda.") ? strlen("redpanda.") : 0;
             value = *value ? value + strspn(value, "=\": ") : word_of(item->next);
             if (is_one_of(verb->size, name))
                 found = (struct occurrence){.word = name,
@@ -140,48 +138,26 @@ static struct occurrence find_size(const struct verb *verb, const struct entry *
                                             .line = item->line};
             else if (!verb->noun && !is_flag(name))
                 note_size_typo(groups, name, verb->size, item->line);
-            if (is_short)
-                break;
+            flag = 0;
         }
     }
     return found;
 }
 
-/* Returns true if raftsim reads the file too. A variable may name any declared group's file. */
-static bool has_file(const struct outline_walk *walk, const char *path, bool has_groups)
+/* Returns true if the size may be in another file, or in a variable that holds flags or a key. */
+static bool hides_size(const struct verb *verb, const struct entry *words, struct strs operands)
 {
-    bool found = has_groups && (strchr(path, '$') || starts_with(path, "/dev/"));
-    for (size_t i = 0; i < walk->outline->source_count; i++)
-        found |= is_one_of(path_basename(path), path_basename(walk->outline->sources[i].path));
-    for (size_t i = 0; i < walk->occurrence_count; i++)
-        found |= is_one_of(path_basename(path), walk->occurrences[i].word); /* in a ConfigMap */
-    return found;
-}
-
-static void add_group(const struct verb *verb, struct declared_group group,
-                      struct declared_groups *groups)
-{
-    for (size_t i = 0; verb->noun && verb->effect == EDITS && i < groups->count; i++)
-        if (strcmp(groups->items[i].name, group.name) == 0) {
-            groups->items[i] = group;
-            return;
-        }
-    declared_groups_add(groups, group);
-}
-
-/* Returns true if the size may be in a file that raftsim lacks, or in a variable that has flags. */
-static bool hides_size(const struct outline_walk *walk, const struct verb *verb,
-                       const struct entry *words, const struct declared_groups *groups)
-{
-    const char *file = flag_value(words, verb->file);
-    if (file)
-        return !has_file(walk, file, groups->count);
-    const struct strs operands = list_operands(find_verb(verb, words));
-    bool hides = verb->effect == HIDES || flag_value(words, "--replica-assignment");
-    for (size_t i = flag_value(words, TOPIC_FLAGS) ? 0 : verb->name_at + 1U; i < operands.count;
-         i++)
-        hides |= *operands.items[i] == '$' && verb->noun && verb->size;
-    return hides && verb->effect != STRANGE;
+    bool hides = verb->effect == UNKNOWN || flag_value(words, "--replica-assignment") ||
+                 (is_one_of("stream", verb->noun) && verb->size && flag_value(words, "--config"));
+    for (const struct entry *item = words->first; verb->size && item; item = item->next)
+        hides |=
+            !is_flag(verb->size) &&
+            (starts_with(word_of(item), "--set=$") ||
+             (is_one_of("--set -s --add-config", word_of(item)) && *word_of(item->next) == '$'));
+    size_t first = verb->noun && !flag_value(words, TOPIC_FLAGS) ? verb->name_at + 1U : 0;
+    for (size_t i = first; verb->size && i < operands.count && (verb->noun || !i); i++)
+        hides |= *operands.items[i] == '$';
+    return hides && verb->effect != UNKNOWN_IF_SET;
 }
 
 static void read_command(const struct outline_walk *walk, const struct verb *verb,
@@ -190,27 +166,31 @@ static void read_command(const struct outline_walk *walk, const struct verb *ver
     const struct entry *end = find_verb(verb, words);
     const struct strs operands = list_operands(end);
     struct occurrence size = find_size(verb, words, groups);
-    if (verb->size_at && verb->size_at < operands.count)
-        size = (struct occurrence){
-            .word = word_of(end), .value = operands.items[verb->size_at], .line = end->line};
-    bool is_unknown = size.word ? verb->effect == STRANGE : hides_size(walk, verb, words, groups);
-    if (!size.word && !is_unknown && (verb->effect != CREATES || flag_value(words, verb->file)))
+    bool is_unknown =
+        size.word ? verb->effect == UNKNOWN_IF_SET : hides_size(verb, words, operands);
+    if (!size.word && !is_unknown && verb->effect != CREATES)
         return;
     size.line = size.word ? size.line : end->line;
     const char *topic = flag_value(words, TOPIC_FLAGS);
     const struct occurrence whole = {.word = size.word ? size.word
-                                                       : str("the command %s", word_of(end)),
+                                                       : str("the subcommand `%s`", word_of(end)),
                                      .line = end->line,
                                      .items = end};
+    const struct shape_count unknown =
+        mark_value_unreadable(count_with_source(&whole, 0), NOT_UNDERSTOOD);
     size_t at = verb->name_at;
     do {
         const char *name = at < operands.count ? operands.items[at] : NULL;
         struct declared_group group =
             declare_group(walk, verb->noun, topic ? topic : name, size, verb->if_omitted);
-        group.keeps_default = verb->keeps_default;
-        if (is_unknown)
-            group.size = mark_value_unreadable(count_with_source(&whole, 0), NOT_UNDERSTOOD);
-        add_group(verb, group, groups);
+        group.size = is_unknown ? unknown : group.size;
+        /* An edit may not run, so a group that it enlarges has an unknown size. */
+        for (size_t i = 0; verb->noun && verb->effect == EDITS && i < groups->count; i++)
+            if (groups->items[i].size.value < group.size.value &&
+                strcmp(groups->items[i].name, group.name) == 0)
+                groups->items[i].size =
+                    mark_value_unreadable(group.size, "adds replicas only if this command runs");
+        declared_groups_add(groups, group);
     } while (is_one_of("rpk", verb->tool) && verb->noun && ++at < operands.count);
 }
 
@@ -221,7 +201,7 @@ static const char *find_end_of_statement(const char *at)
 {
     while (*at && *at != ';' &&
            !(strchr("\"'", *at) && at[1] == '\n' && at[1 + strspn(at + 1, " \t\n")] != ','))
-        at++;
+        at += starts_with(at, "-- ") ? strcspn(at, "\n") : 1;
     return at;
 }
 
@@ -234,7 +214,13 @@ static const char *read_assignments(const struct outline_walk *walk, struct exce
     for (size_t size; (size = find_next_name(&at)) && at < end; at += size) {
         const char *word = str("%.*s", (int)size, at), *value = find_assigned_value(at);
         struct occurrence key = {.word = word, .line = code.lines[at - code.text]};
-        if (is_one_of("using", word) && strchr("${", at[size + strspn(at + size, " \t\n")]))
+        const char *next = at + size + strspn(at + size, " \t\n");
+        if (starts_with(word, "--")) { /* a comment */
+            size = strcspn(at, "\n");
+            continue;
+        }
+        if (is_one_of("using", word) &&
+            (strchr("${", *next) || (!noun && is_among("default", next, name_size(next)))))
             value = "$";
         else if (!value || note_size_typo(groups, word, "num_replicas", key.line) ||
                  !is_one_of("num_replicas num_voters replication.max-replicas", word) ||
@@ -257,7 +243,7 @@ static void read_statements(const struct outline_walk *walk, struct declared_gro
     const char *at = code.text, *noun = "", *name = "", *before = "";
     for (size_t size; (size = find_next_name(&at));) {
         const char *word = str("%.*s", (int)size, at);
-        at += size;
+        at += is_one_of("--alter --create --set", word) ? strcspn(at, "\n") : size; /* a comment */
         if (is_one_of("configure with config", before) &&
             is_one_of("configure+zone with+replica_placement config+pd", JOIN("+", before, word))) {
             bool is_default =

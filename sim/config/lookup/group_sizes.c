@@ -65,15 +65,6 @@ static void find_groups(const struct outline_walk *walk, struct declared_groups 
             declared_groups_add(groups, declare_group(walk, NULL, NULL, clue->occurrence, 0));
     find_declared_groups(walk, groups);
     read_group_commands(walk, groups);
-}
-
-bool check_group_keys_spelling(const struct outline_walk *walk, struct error *error)
-{
-    struct declared_groups groups = {0};
-    if (!system_has_key_of_kind(walk, CLUE_GROUP))
-        return true;
-    find_groups(walk, &groups);
-    free(groups.items);
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *name = &walk->occurrences[i];
         const struct entry *section = walk->scopes.items[name->scope].entry;
@@ -82,10 +73,9 @@ bool check_group_keys_spelling(const struct outline_walk *walk, struct error *er
             if (key->is_of_one_group && is_typo_of(name->word, key->name) &&
                 is_scope_active(&walk->scopes, name->scope) &&
                 entry_member(section, "subjects mirror x-queue-type"))
-                note_size_typo(&groups, name->word, key->name, name->line);
+                note_size_typo(groups, name->word, key->name, name->line);
         }
     }
-    return !groups.typo.word || refuse_typo(walk, &groups.typo, groups.typo.value, error);
 }
 
 bool counts_one_zone(const struct outline_walk *walk, const struct clue *clue)
@@ -107,27 +97,18 @@ static const struct shape_key *find_main_key(const struct outline_walk *walk)
 }
 
 /* Returns Redpanda's default, or 0 if other files decide it. Its chart and its operator raise the
- * default to three, given three servers. A server's own file or container leaves it at one. */
+ * default to three, given three servers. A server's own file leaves it at one. */
 static uint32_t find_default_of_redpanda(const struct outline_walk *walk, uint32_t servers)
 {
-    bool has_chart = false, has_file = false, has_container = false, mounts_file = false;
+    bool has_chart = false, has_file = false;
     for (const struct config_scope *scope = walk->scopes.items;
          scope < walk->scopes.items + walk->scopes.count; scope++) {
         has_chart |= entry_member(scope->entry, "statefulset clusterSpec chartRef") != NULL;
         has_file |= entry_member(scope->entry, "data_directory seed_servers") != NULL;
-        if (scope->kind != SCOPE_PROGRAM || scope->name_kind != NAME_OF_SYSTEM ||
-            has_word(entry_text(scope->entry, "image"), "console connect"))
-            continue;
-        has_container = true;
-        const struct entry *mounts = entry_member(scope->entry, "volumes volumeMounts configs");
-        for (const struct entry *item = mounts ? mounts->first : NULL; item; item = item->next) {
-            const char *target = entry_text(item, "target mountPath");
-            mounts_file |= has_word(target ? target : word_of(item), "etc bootstrap");
-        }
     }
     if (has_chart)
         return servers && servers < SMALLEST_REDUNDANT_GROUP ? 1 : SMALLEST_REDUNDANT_GROUP;
-    return has_file || (has_container && !mounts_file);
+    return has_file;
 }
 
 /* Returns the size of a group that states none. */
@@ -267,11 +248,12 @@ static struct shape_count choose_voters(const struct shape_key *key, struct shap
     return outliers.unreadable.line ? outliers.unreadable : voters;
 }
 
-void derive_group_size(const struct outline_walk *walk, struct cluster_shape *shape)
+bool derive_group_size(const struct outline_walk *walk, struct cluster_shape *shape,
+                       struct error *error)
 {
     const struct shape_key *key = find_main_key(walk);
     if (!key)
-        return;
+        return true;
     struct shape_groups *groups = &shape->groups;
     struct shape_count deployed = shape->facts[SHAPE_VOTERS];
     struct declared_groups all = {0};
@@ -286,4 +268,5 @@ void derive_group_size(const struct outline_walk *walk, struct cluster_shape *sh
     if (groups->smallest.state)
         groups->servers = deployed;
     shape->facts[SHAPE_VOTERS] = choose_voters(key, deployed, shape, outliers);
+    return !all.typo.word || refuse_typo(walk, &all.typo, all.typo.value, error);
 }

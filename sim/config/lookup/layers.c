@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/map.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
@@ -238,11 +237,18 @@ bool layers_parse(struct layers *layers, struct outline *outline, const struct p
                                .outline = outline, .replaced = layers->replaced, .error = error}))
                 return false;
     }
+    for (size_t i = 0; i < layers->count; i++) {
+        const struct entry *object = layers->items[i].document;
+        const char *name = entry_text(entry_member(object, "metadata"), "name");
+        if (name && is_one_of("OCIRepository", entry_text(object, "kind")))
+            map_put(&layers->repositories, name_hash(name), 0, i);
+    }
     return true;
 }
 
 void layers_close(struct layers *layers)
 {
+    map_close(&layers->repositories);
     free(layers->items);
     free(layers->shared);
 }

@@ -3,6 +3,7 @@
 #ifndef SIM_CONFIG_LOOKUP_LAYERS_H
 #define SIM_CONFIG_LOOKUP_LAYERS_H
 
+#include "sim/base/map.h"
 #include "sim/config/lookup/names.h"
 
 struct layer {
@@ -17,7 +18,8 @@ struct layers {
     size_t count, room;
     struct layer *shared; /* configuration files without an identity, which apply to every server */
     size_t shared_count, shared_room;
-    struct entry *replaced; /* a map of the values that later files replaced */
+    struct entry *replaced;  /* a map of the values that later files replaced */
+    struct map repositories; /* the index of each OCIRepository, by the hash of its name */
 };
 
 /* Parses outline->sources. Fails if a file has a syntax error, or if two files of equal rank

@@ -16,7 +16,6 @@
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/unsimulated.h"
 #include "sim/config/lookup/used_files.h"
-#include "sim/config/lookup/voter_roles.h"
 #include "sim/config/lookup/words.h"
 
 /* Marks the sections that directly contain the simulated system's settings. Also marks whether any
@@ -310,7 +309,7 @@ static bool check_size_keys_spelling(const struct resolver *resolver)
             !is_cluster_size_key_ignored(resolver, &meant))
             return refuse_typo(walk, &walk->occurrences[i], meant.occurrence.word, resolver->error);
     }
-    return check_group_keys_spelling(walk, resolver->error);
+    return true;
 }
 
 /* Sorts each occurrence of a setting into lookup->found or lookup->unused, and derives the
@@ -358,10 +357,10 @@ static bool resolve_settings_and_size(struct resolver *resolver)
         lookup->relevance = FILE_OF_SYSTEM;
     for (uint32_t i = 0; i < lookup->danger_count; i++)
         lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
-    derive_cluster_shape(walk, &lookup->shape);
-    derive_group_size(walk, &lookup->shape);
+    bool ok = derive_cluster_shape(resolver->walk, &lookup->shape, resolver->error);
+    ok &= derive_group_size(walk, &lookup->shape, resolver->error);
     find_unread_acks(walk, lookup);
-    if (lookup->shape.groups.count || has_member_statement(walk)) {
+    if (lookup->shape.groups.count || walk->has_members) {
         lookup->relevance = FILE_OF_SYSTEM;
         resolver->walk->any_content = true;
     }
@@ -375,8 +374,7 @@ static bool resolve_settings_and_size(struct resolver *resolver)
                       outline_place(&lookup->outline, flag->line), lookup->program->config_flag,
                       lookup->preset,
                       text_shown(without_login(flag->value ? flag->value : "")).text);
-    return check_spelling(walk, resolver->error) && check_size_keys_spelling(resolver) &&
-           check_role_keys_spelling(walk, resolver->error) &&
+    return ok && check_spelling(walk, resolver->error) && check_size_keys_spelling(resolver) &&
            check_member_addresses(walk, resolver->error) && check_fixed_numbers(resolver) &&
            check_start_limits(resolver) && check_nodes_agree(resolver);
 }

@@ -6,14 +6,16 @@
 #include "sim/config/lookup/words.h"
 #include "sim/config/syntax/comments.h"
 
-/* Returns the size of an `echo` or `print` at `at`, or 0 if its text may go to a program. */
-static size_t size_of_message(const char *at)
+/* Returns the size of an `echo` or `print` at `at`, or 0 if its text may go to a program.
+ * `scanned` is where the last search for the end of an `echo` stopped. */
+static size_t size_of_message(const char *at, const char **scanned)
 {
     const char *end = at + name_size(at);
-    if (!is_among("echo printf print console.log", at, (size_t)(end - at)))
-        return 0;
     bool is_call = *end == '(';
-    for (end += is_call; !strchr("\n;&|>()", *end); end++) {
+    if (!is_among("echo printf print console.log", at, (size_t)(end - at)) ||
+        (!is_call && at < *scanned))
+        return 0;
+    for (end += is_call; !strchr("\n;&|>()", *end); *scanned = ++end) {
         if (*end == '"' || *end == '\'')
             end += 1 + strcspn(end + 1, *end == '"' ? "\"\n" : "'\n");
         if (!*end || *end == '\n' || starts_with(end, "\\\n"))
@@ -23,12 +25,24 @@ static size_t size_of_message(const char *at)
     return is_call || is_shown ? (size_t)(end - at) : 0;
 }
 
+/* Returns the size of a comment at `at` that a shell's quotes have kept, or 0. */
+static size_t size_of_quoted_comment(const char *at)
+{
+    if (starts_with(at, "//"))
+        return strcspn(at, "\n");
+    size_t size = starts_with(at, "/*") ? 2 + strcspn(at + 2, "*\n") : 0;
+    return size && starts_with(at + size, "*/") ? size + 2 : 0;
+}
+
 static void add_code(struct excerpt_builder *code, const char *name, struct excerpt text)
 {
     text.text = without_comments(name, text.text);
+    const char *scanned = text.text;
     for (size_t i = 0, skipped; i < text.size; i += skipped ? skipped : 1) {
         const char *at = text.text + i;
-        skipped = !i || strchr(" \t\n;\"'{", at[-1]) ? size_of_message(at) : 0;
+        skipped = !i || strchr(" \t\n;\"'{", at[-1]) ? size_of_message(at, &scanned) : 0;
+        if (!skipped && i && strchr(" ;,)", at[-1]))
+            skipped = size_of_quoted_comment(at);
         if (*at == '\\') /* of a nested quote, or of a line break */
             skipped = at[1] && strchr("n\n", at[1]) ? 2 : 1;
         if (!skipped)

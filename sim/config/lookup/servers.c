@@ -458,8 +458,8 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
         return SERVER;
     if (settings->is_server)
         return is_tool ? likely : SERVER;
-    /* Beside the system's image, a name does not make a server of another, such as a load balancer.
-     */
+    /* If some container has the system's image, one with another image is no server, even if it is
+     * named after the system, as a load balancer may be. */
     bool has_other_image = walk->scopes.items->has_our_image && scope->image &&
                            !scope->has_our_image && !entry_member(entry, "build");
     if (((scope->name_kind != NAME_OF_SYSTEM || has_other_image) && !scope->has_our_program) ||

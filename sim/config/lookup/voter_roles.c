@@ -1,8 +1,8 @@
-#include "sim/config/lookup/voter_roles.h"
-
+/* Finds the members of MongoDB and ClickHouse Keeper, and the roles that the files give them. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/map.h"
 #include "sim/base/paths.h"
 #include "sim/base/str.h"
 #include "sim/config/lookup/declared_groups.h"
@@ -124,6 +124,14 @@ bool is_listed_voter(const struct entry *entry)
     return (!key || key->role != NO_VOTE) && (!entry->key || entry->kind == ENTRY_MAP);
 }
 
+static uint32_t count_voters(const struct member_list *list)
+{
+    uint32_t voters = 0;
+    for (uint32_t i = 0; i < list->count; i++)
+        voters += !list->members[i].lines[KEY_VOTES];
+    return voters;
+}
+
 static uint32_t weigh_roles(const struct member_list *list)
 {
     uint32_t weight = 0;
@@ -148,6 +156,17 @@ static void choose_list(struct member_list *chosen, struct member_list *list)
     chosen->typo = list->typo;
 }
 
+/* Returns true if a template's condition or loop covers any line of the entry, which may be NULL.
+ */
+static bool has_condition(const struct outline *outline, const struct entry *entry)
+{
+    bool any = false;
+    for (uint32_t line = entry ? entry->line : 1, last = entry ? entry_last_line(entry) : 0;
+         line <= last; line++)
+        any |= outline->conditional[line];
+    return any;
+}
+
 static void read_list(const struct outline *outline, struct member_list *chosen,
                       const struct entry *items, struct occurrence origin)
 {
@@ -157,6 +176,9 @@ static void read_list(const struct outline *outline, struct member_list *chosen,
             apply_keys(&list, add_member(&list), item);
         if (item->kind != ENTRY_MAP || outline->conditional[item->line])
             list.unclear = origin;
+        for (const struct entry *key = item->first; key; key = key->next)
+            if (find_role_key(key->key) && has_condition(outline, key))
+                list.unread = key_of(key);
     }
     choose_list(chosen, &list);
 }
@@ -166,8 +188,12 @@ static void read_list(const struct outline *outline, struct member_list *chosen,
 struct script {
     struct outline *outline;
     struct excerpt code;
-    const char *at; /* after the current name */
-    bool in_loop;   /* a loop has begun, and may not have ended */
+    const char *at;       /* after the current name */
+    bool in_loop;         /* a loop has begun, and may not have ended */
+    uint32_t initiations; /* the calls of rs.initiate so far */
+    uint32_t branches;    /* those that began after the last such call, and may not have ended */
+    uint32_t test_line;   /* of the last "[ ... ] &&" */
+    struct occurrence addition; /* the last rs.add or rs.addArb */
 };
 
 /* Parses the list or the arguments at script->at, and moves past them. Returns the first item. */
@@ -189,9 +215,9 @@ static const struct entry *parse_items(struct script *script)
     return list ? list->first : NULL;
 }
 
-static struct member *find_host(struct member_list *list, const struct entry *argument)
+/* `host` may be NULL. The default port may be omitted. */
+static struct member *find_host(struct member_list *list, const char *host)
 {
-    const char *host = *word_of(argument) ? word_of(argument) : entry_text(argument, "host");
     for (uint32_t i = 0; host && i < list->count; i++)
         if (is_one_of(host, list->members[i].host) ||
             is_one_of(str("%s:27017", host), list->members[i].host))
@@ -199,50 +225,58 @@ static struct member *find_host(struct member_list *list, const struct entry *ar
     return NULL;
 }
 
-/* Applies rs.add, rs.addArb, rs.remove or members.push. A script may repeat them. */
-static void apply_call(struct script *script, struct member_list *list, struct occurrence call)
+/* Applies rs.add or rs.addArb. A script may repeat them. */
+static void apply_addition(struct script *script, struct member_list *list, struct occurrence call)
 {
     bool is_quoted = strchr("\"'{", script->at[1 + strspn(script->at + 1, " \t\n")]);
     const struct entry *argument = parse_items(script);
-    struct member *member = find_host(list, argument);
-    bool removes = is_one_of("rs.remove", call.word);
+    bool may_not_run = !argument || script->branches || script->test_line == call.line ||
+                       script->outline->conditional[call.line] ||
+                       has_condition(script->outline, argument);
+    struct member *member =
+        find_host(list, *word_of(argument) ? word_of(argument) : entry_text(argument, "host"));
+    script->addition = call;
     list->origin = list->origin.word ? list->origin : call;
-    if (!argument || (removes && !member) || script->outline->conditional[call.line]) {
-        list->unclear = call;
-        list->unread = is_one_of("rs.addArb", call.word) ? call : list->unread;
-    } else if (removes) {
-        memmove(member, member + 1,
-                (size_t)(list->members + --list->count - member) * sizeof *member);
-        list->members[list->count] = (struct member){0};
-    } else {
-        list->count += !list->count && starts_with(call.word, "rs."); /* rs.initiate() has one */
-        member = member ? member : add_member(list);
+    list->count += !list->count; /* rs.initiate() has one */
+    member = member ? member : add_member(list);
+    if (argument)
         apply_keys(list, member, argument);
-        if (is_one_of("rs.addArb", call.word) || is_one_of("true", word_of(argument->next)))
-            *member = (struct member){{[KEY_ARBITER] = call.line}, member->host, call.word};
-        if (script->in_loop && (!is_quoted || !member->host || strpbrk(member->host, "$+[")))
-            list->unclear = call;
+    if (is_one_of("rs.addArb", call.word) ||
+        (argument && is_one_of("true", word_of(argument->next))))
+        *member = (struct member){{[KEY_ARBITER] = call.line}, member->host, call.word};
+    if (may_not_run ||
+        (script->in_loop && (!is_quoted || !member->host || strpbrk(member->host, "$+["))))
+        list->unclear = call;
+    if (may_not_run && find_role(member))
+        list->unread = call;
+}
+
+/* Follows the loops and branches of JavaScript and of a shell. `word` ends at script->at. */
+static void follow_control(struct script *script, const char *word, uint32_t line)
+{
+    const char *next = script->at + strspn(script->at, "\"' ");
+    script->in_loop |= is_one_of("for forEach while", word);
+    script->branches += is_one_of("if case switch", word);
+    script->branches -= script->branches && is_one_of("fi esac", word);
+    if (*next == ']' && strspn(next + strspn(next, "] "), "&|"))
+        script->test_line = line;
+    if (is_one_of("initiate replSetInitiate", word) && strchr("(:\"", *script->at)) {
+        script->initiations++;
+        script->branches = script->test_line = 0;
     }
 }
 
-/* Applies "members[N].KEY = VALUE". */
-static void apply_assignment(struct script *script, struct member_list *list, uint32_t line)
+/* Returns true if the name, which ends at `end`, removes or replaces members, or edits their list.
+ */
+static bool changes_members(const char *name, const char *end, bool edits)
 {
-    char *end;
-    unsigned long position = strtoul(script->at + 1, &end, 10);
-    const char *key = end + strspn(end, "][.\"'"), *value = find_assigned_value(key);
-    if (*end != ']' || !value)
-        return;
-    struct member unknown = {0};
-    const struct occurrence source = {.word = str("%.*s", (int)name_size(key), key),
-                                      .value = str("%.*s", (int)strcspn(value, ";\n"), value),
-                                      .line = line};
-    apply_key(list, position < list->count ? &list->members[position] : &unknown, source);
-    if (find_role(&unknown))
-        list->unread = source;
-    if (list->count && !list->origin.word)
-        list->origin = (struct occurrence){.word = "members", .line = line};
-    script->at = value;
+    const char *members = strstr(name, "members"),
+               *rest = members ? members + strlen("members") : NULL;
+    if (*end == '(')
+        return is_one_of("rs.remove", name) ||
+               is_one_of(".push .unshift .splice .pop .shift", rest);
+    return edits && rest && (!*rest || is_one_of(".length", rest)) &&
+           find_assigned_value(*end == '[' ? end + 1 : end - strlen(name));
 }
 
 /* Reads the lists if `of_lists`, and otherwise the statements that change them. */
@@ -251,6 +285,7 @@ static void read_script(struct script script, struct member_list *list, bool of_
     /* An application's documents may have a "priority" too. */
     bool edits = strstr(script.at, "rs.reconfig") || strstr(script.at, "replSetReconfig") ||
                  list->unclear.word || (!list->origin.word && strstr(script.at, "nitiate"));
+    uint32_t indexed_line = 0, index = 0; /* of the last "members[N]" */
     for (size_t size; (size = find_next_name(&script.at));) {
         const char *name = str("%.*s", (int)size, script.at),
                    *value = find_assigned_value(script.at);
@@ -258,7 +293,7 @@ static void read_script(struct script script, struct member_list *list, bool of_
         struct occurrence key = {.word = last,
                                  .line = script.code.lines[script.at - script.code.text]};
         script.at += size;
-        script.in_loop |= is_one_of("for forEach while", last);
+        follow_control(&script, last, key.line);
         if (is_one_of("members", last) && value && *value == '[') {
             script.at = value;
             const struct entry *items = parse_items(&script);
@@ -268,25 +303,33 @@ static void read_script(struct script script, struct member_list *list, bool of_
                 list->unclear = key;
         } else if (of_lists) {
             continue;
-        } else if (*script.at == '(' && (is_one_of("rs.add rs.addArb rs.remove", name) ||
-                                         ends_with(name, "members.push"))) {
-            key.word = starts_with(name, "rs.") ? name : "members.push";
-            apply_call(&script, list, key);
+        } else if (*script.at == '(' && is_one_of("rs.add rs.addArb", name)) {
+            apply_addition(&script, list, (struct occurrence){.word = name, .line = key.line});
+        } else if (changes_members(name, script.at, edits)) {
+            list->unclear = (struct occurrence){
+                .word = is_one_of("rs.remove", name) ? name : "members", .line = key.line};
         } else if (*script.at == '[' && is_one_of("members", last)) {
-            apply_assignment(&script, list, key.line);
-        } else if (edits && strstr(name, "members.") && is_one_of("splice slice pop shift", last)) {
-            list->unclear = key;
-        } else if (value && (edits || !is_one_of("priority hidden votes", last))) {
+            indexed_line = key.line;
+            index = (uint32_t)strtoul(script.at + 1, NULL, 10) % VOTER_ROLES_MAX;
+        } else if (value && (edits || indexed_line == key.line ||
+                             !is_one_of("priority hidden votes", last))) {
             key.value = str("%.*s", (int)strcspn(value, ",;\n"), value);
-            apply_key(list, NULL, key);
+            struct member edited = {0};
+            apply_key(list, indexed_line == key.line ? &edited : NULL, key);
+            /* The assignment may give a role, or take one away. */
+            if (find_role(&edited) || (indexed_line == key.line && find_role_key(last) &&
+                                       find_role(&list->members[index])))
+                list->unread = key;
         }
     }
+    if (script.initiations > 1 && script.addition.word) /* They may add to different sets. */
+        list->unclear = script.addition;
 }
 
 /* ---- MongoDB's images, charts and operators ---- */
 
-/* Adds as many members as the key `size` says, or else `by_default`. Those that `cause` adds have
- * the role of role_keys[key]. */
+/* Adds as many members as the key `size` says, or else `by_default`. If `cause` is not NULL, it is
+ * the key that gives them the role of role_keys[key]. */
 static void add_members(struct member_list *list, const struct entry *size, uint32_t by_default,
                         const struct entry *cause, size_t key)
 {
@@ -338,6 +381,15 @@ static void read_section(const struct outline_walk *walk, const struct config_sc
                 KEY_ARBITER);
     if (is_chart && !entry_member(arbiter, "enabled"))
         add_members(&list, NULL, 1, mark, KEY_ARBITER);
+    for (const struct entry *key = map->first; key; key = key->next)
+        if (is_one_of("architecture type replicaCount size members memberConfig arbiters", key->key)
+                ? has_condition(walk->outline, key)
+                : is_one_of("hidden arbiter", key->key) &&
+                      (has_condition(walk->outline, entry_member(key, "enabled")) ||
+                       has_condition(walk->outline, entry_member(key, "size replicaCount"))))
+            list.unclear = list.unread = key_of(key);
+    if (count_voters(&list) > MONGODB_VOTERS_MAX) /* An operator takes the others' votes away. */
+        list.unclear = list.origin;
     choose_list(chosen, &list);
 }
 
@@ -357,6 +409,8 @@ static void read_services(const struct outline_walk *walk, struct member_list *c
         bool is_plain = is_one_of("primary secondary", key->value);
         if (!is_plain && !is_one_of("arbiter hidden", key->value))
             list.unread = *key;
+        if (walk->outline->conditional[key->line] || has_condition(walk->outline, size))
+            list.unclear = *key;
         add_members(&list, size ? size : entry_member(service->entry, "scale"), 1,
                     is_one_of("arbiter hidden", key->value) ? &cause : NULL,
                     is_one_of("arbiter", key->value) ? KEY_ARBITER : KEY_HIDDEN);
@@ -435,23 +489,47 @@ static void read_members(const struct outline_walk *walk, struct member_list *li
             list->unread = walk->occurrences[i];
 }
 
-bool has_member_statement(const struct outline_walk *walk)
+/* Returns how many members the services of a Compose file can run at most. It has no state for a
+ * single service that no member is named after, which may be one host's share of the cluster. */
+static struct shape_count count_services(const struct outline_walk *walk, struct member_list *list)
 {
-    struct member_list list = {0};
-    if (is_mongodb(walk))
-        read_members(walk, &list);
-    return list.origin.word || list.unread.word || list.unclear.word || list.typo.word;
+    struct shape_count count = {.key = "services"};
+    struct map seen = {0};
+    for (size_t i = 0; walk->program && i < walk->occurrence_count; i++) {
+        const struct occurrence *key = &walk->occurrences[i];
+        const struct config_scope *service =
+            scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_PROGRAM);
+        if (!service || !is_one_of("services", walk->scopes.items[service->parent].name))
+            continue;
+        bool may_run =
+            is_mongodb(walk)
+                ? is_one_of("replSet replSetName config MONGODB_REPLICA_SET_MODE", key->word) ||
+                      (is_one_of("f", key->word) &&
+                       is_one_of("mongod", walk->scopes.items[key->scope].name))
+                : service->holds_ours ||
+                      has_word(entry_text(service->entry, "image"), walk->program->words);
+        if (!may_run || (*map_put(&seen, (uint64_t)(service - walk->scopes.items), 0, 0))++)
+            continue;
+        const char *scale = entry_text(entry_member(service->entry, "deploy"), "replicas");
+        scale = scale ? scale : entry_text(service->entry, "scale");
+        count.value +=
+            scale ? (uint32_t)(*scale == '$' ? VOTER_ROLES_MAX : strtoul(scale, NULL, 10)) : 1;
+        count.line = walk->scopes.items[service->parent].line;
+        count.state =
+            count.value > 1 || find_host(list, service->name) ? SHAPE_STATED : SHAPE_NOT_STATED;
+    }
+    map_close(&seen);
+    return count;
 }
 
 /* Source: the constructor of MemberConfig, and ReplSetConfig::validate. */
 static bool check_as_mongodb(const struct outline *outline, const struct member_list *list,
                              struct error *error)
 {
-    uint32_t voters = 0;
+    uint32_t voters = count_voters(list);
     for (const struct member *member = list->members; member < list->members + list->count;
          member++) {
         const struct role_key *key = find_role(member);
-        voters += !member->lines[KEY_VOTES];
         if (!key || (member->lines[KEY_ARBITER] ? !member->lines[KEY_VOTES]
                                                 : member->lines[KEY_PRIORITY] || list->unread.word))
             continue;
@@ -469,16 +547,7 @@ static bool check_as_mongodb(const struct outline *outline, const struct member_
                   MONGODB_VOTERS_MAX, voters);
 }
 
-bool check_role_keys_spelling(const struct outline_walk *walk, struct error *error)
-{
-    struct member_list list = {0};
-    read_members(walk, &list);
-    if (list.typo.word)
-        return refuse_typo(walk, &list.typo, list.typo.value, error);
-    return !is_mongodb(walk) || check_as_mongodb(walk->outline, &list, error);
-}
-
-void read_voter_roles(const struct outline_walk *walk, struct cluster_shape *shape)
+bool read_voter_roles(struct outline_walk *walk, struct cluster_shape *shape, struct error *error)
 {
     struct member_list list = {0};
     struct voter_roles *roles = &shape->roles;
@@ -499,13 +568,22 @@ void read_voter_roles(const struct outline_walk *walk, struct cluster_shape *sha
     }
     if (list.unclear.word && !stated->is_contradiction)
         *stated = mark_value_unreadable(count_with_source(&list.unclear, 0),
-                                        "gives members that raftsim cannot count");
+                                        "sets the members in a way that raftsim cannot count");
     else if (list.origin.word && !list.unclear.word && stated->value != voters)
         *stated = count_with_source(&list.origin, voters);
-    if (!list.unread.word)
-        return;
-    roles->unread = mark_value_unreadable(count_with_source(&list.unread, 0),
-                                          "may give a member a role that raftsim cannot read");
-    shape_add_unread(shape, CAUSE_UNREAD, str("a member's %s", list.unread.word),
-                     roles->unread.hash);
+    const struct shape_count services = count_services(walk, &list);
+    if (services.state && stated->state == SHAPE_STATED && services.value < stated->value &&
+        !can_count_voters(walk))
+        *stated = contradiction_with_servers(walk, *stated, services);
+    if (list.unread.word) {
+        roles->unread = mark_value_unreadable(count_with_source(&list.unread, 0),
+                                              "may give a member a role that raftsim cannot read");
+        shape_add_unread(shape, CAUSE_UNREAD, str("a member's %s", list.unread.word),
+                         roles->unread.hash);
+    }
+    walk->has_members = is_mongodb(walk) && (list.origin.word || list.unread.word ||
+                                             list.unclear.word || list.typo.word);
+    if (list.typo.word)
+        return refuse_typo(walk, &list.typo, list.typo.value, error);
+    return !is_mongodb(walk) || check_as_mongodb(walk->outline, &list, error);
 }

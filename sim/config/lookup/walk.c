@@ -587,13 +587,10 @@ static const char *find_chart(const struct outline_walk *walk, const struct entr
     for (const struct entry *item = sources ? sources->first : NULL; item; item = item->next)
         if (!source || has_word(chart_of(walk->program, item), walk->program->words))
             source = item;
-    for (size_t i = 0; entry_member(spec, "chartRef") && i < walk->layers.count; i++) {
-        const struct entry *object = walk->layers.items[i].document;
-        if (is_one_of("OCIRepository", entry_text(object, "kind")) &&
-            is_one_of(entry_text(source, "name"),
-                      entry_text(entry_member(object, "metadata"), "name")))
-            return chart_of(walk->program, entry_member(object, "spec"));
-    }
+    const char *name = entry_text(entry_member(spec, "chartRef"), "name");
+    const uint64_t *index = name ? map_find(&walk->layers.repositories, name_hash(name), 0) : NULL;
+    if (index)
+        source = entry_member(walk->layers.items[*index].document, "spec");
     return chart_of(walk->program, source ? source : spec);
 }
 

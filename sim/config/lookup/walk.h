@@ -70,6 +70,7 @@ struct word_list {
 struct outline_walk {
     struct outline *outline;
     struct layers layers;
+    bool has_members; /* the files list MongoDB's members, change them, or may give one a role */
     struct program_table programs;
     const struct program *program; /* NULL for a Raft library, such as raft-rs */
     const struct wanted *wanted;

@@ -9,7 +9,7 @@
 struct scan {
     const char *at;
     char before, last; /* the previous character, and the line's last visible one or 0 */
-    bool is_sql;
+    bool is_sql, is_javascript, is_hcl;
     const char *block_ends[2]; /* the next end of a C comment and of an XML comment */
 };
 
@@ -29,11 +29,16 @@ static size_t comment_size(struct scan *scan)
     bool follows_code = is_apart || strchr(";,", scan->before);
     if (starts_with(at, "<!--"))
         return size_up_to(at, "-->", &scan->block_ends[1]);
-    /* After a key or a command, these characters may be a pattern of paths. */
-    if (follows_code && starts_with(at, "/*") && (!scan->last || at[2] == ' '))
+    /* HCL's here-documents hold paths and URLs, and JavaScript's patterns hold slashes. */
+    bool is_sure = scan->is_javascript ? !strchr(":\\", scan->before)
+                                       : scan->is_hcl && strchr("]{,=", scan->last);
+    /* Elsewhere these characters may be a pattern of paths. */
+    if (starts_with(at, "/*") &&
+        (is_sure || (follows_code && (strchr(" *", at[2]) || isalpha((unsigned char)at[2]) ||
+                                      (!scan->last && !strchr(")|./", at[2]))))))
         return size_up_to(at, "*/", &scan->block_ends[0]);
     bool ends_line =
-        (is_apart && *at == '#') || (follows_code && starts_with(at, "//")) ||
+        (is_apart && *at == '#') || ((follows_code || is_sure) && starts_with(at, "//")) ||
         (!scan->last && strchr(";!", *at)) ||
         (scan->is_sql ? starts_with(at, "--") : strchr(";", scan->last) && starts_with(at, "-- "));
     return ends_line ? strcspn(at, "\n") : 0;
@@ -44,7 +49,8 @@ static size_t token_size(const struct scan *scan)
 {
     const char *at = scan->at;
     size_t size = 1;
-    if (!strchr("\"'", *at) || isalnum((unsigned char)scan->before) || scan->before == '\\')
+    if (!strchr(scan->is_javascript ? "\"'`" : "\"'", *at) ||
+        isalnum((unsigned char)scan->before) || scan->before == '\\')
         return 1;
     while (!strchr("\n", at[size]) && at[size] != *at)
         size += *at == '"' && at[size] == '\\' && at[size + 1] ? 2 : 1;
@@ -54,7 +60,13 @@ static size_t token_size(const struct scan *scan)
 const char *without_comments(const char *name, const char *text)
 {
     struct text code = {0};
-    struct scan scan = {text, '\n', .is_sql = name && ends_with(name, ".sql"), {text, text}};
+    const char *ending = name && strchr(name, '.') ? strrchr(name, '.') : "";
+    struct scan scan = {text,
+                        '\n',
+                        .is_sql = is_one_of(".sql", ending),
+                        .is_javascript = is_one_of(".js", ending),
+                        .is_hcl = is_one_of(".hcl .tf .tfvars .nomad", ending),
+                        {text, text}};
     while (*scan.at) {
         size_t comment = comment_size(&scan), size = comment ? comment : token_size(&scan);
         for (; size; size--, scan.at++) {

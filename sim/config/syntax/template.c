@@ -57,8 +57,7 @@ bool is_template(const char *name, const char *text)
 struct stripper {
     const struct parse *parse;
     struct excerpt_builder text; /* the text without the actions */
-    const char *code;            /* the source without its comments */
-    const char *searched;        /* the source or `code`: actions begin in this text */
+    const char *code;            /* the source without its comments, where no action begins */
     uint32_t depth;              /* the number of open branches */
     /* How many of the open branches wrap the whole file, like Helm's "if enabled": 0 or 1. Only
      * lines at a greater `depth` are marked as conditional. */
@@ -75,8 +74,7 @@ static size_t template_action_end(struct stripper *stripper, size_t at)
     struct excerpt source = stripper->parse->source;
     const char *text = source.text;
     size_t kind = 0;
-    while (kind < countof(delimiters) &&
-           !starts_with(stripper->searched + at, delimiters[kind].open))
+    while (kind < countof(delimiters) && !starts_with(stripper->code + at, delimiters[kind].open))
         kind++;
     if (kind == countof(delimiters) || (at && text[at - 1] == '$'))
         return 0;
@@ -89,25 +87,6 @@ static size_t template_action_end(struct stripper *stripper, size_t at)
     size_t end = *close + strlen(delimiters[kind].close);
     /* Terraform's expressions have a dollar sign: this is a format of curl or Hiera. */
     return text[at] == '%' && classify_action(text + at, text + end) == ACTION_EXPRESSION ? 0 : end;
-}
-
-/* Returns true if the file is a template without its comments, and each block has its end if the
- * actions in comments count too. The tool that renders such a file knows nothing of its comments.
- */
-static bool has_actions_in_comments(struct stripper stripper)
-{
-    const char *name = stripper.parse->outline->file, *text = stripper.parse->source.text;
-    bool is_real = strstr(name, "templates/") || is_template(name, text);
-    int depth = 0;
-    stripper.searched = text;
-    for (size_t at = 0, end; is_real && text[at] && depth >= 0; at = end ? end : at + 1) {
-        end = template_action_end(&stripper, at);
-        enum action action = end ? classify_action(text + at, text + end) : ACTION_COMMENT;
-        depth += (action == ACTION_IF || action == ACTION_LOOP) - (action == ACTION_END);
-        stripper.line_has_text =
-            text[at] != '\n' && (stripper.line_has_text || !(end || strchr(" \t", text[at])));
-    }
-    return is_real && !depth;
 }
 
 /* Replaces an expression such as {{ .Values.x }} with one word that begins with
@@ -152,7 +131,6 @@ bool strip_template(struct parse *parse)
 {
     struct excerpt source = parse->source;
     struct stripper stripper = {parse, .code = without_comments(parse->outline->file, source.text)};
-    stripper.searched = has_actions_in_comments(stripper) ? source.text : stripper.code;
     bool any = false;
     for (size_t at = 0; at < source.size;) {
         size_t end = template_action_end(&stripper, at);
