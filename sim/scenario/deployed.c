@@ -9,6 +9,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/config/lookup/gather.h"
+#include "sim/config/lookup/lookup.h"
 #include "sim/config/lookup/used_files.h"
 #include "sim/config/lookup/words.h"
 #include "sim/scenario/bind.h"
@@ -96,7 +97,7 @@ struct deployment {
     struct filed_clients clients;
     struct client_reading reading;
     struct image_choice image;
-    struct missing_facts missing;
+    const char *unknown;     /* the facts that the scenario must give; "" or NULL if none */
     struct paths overridden; /* keys of the scenario that win over the file */
 };
 
@@ -571,8 +572,6 @@ static const char *summarise_file(const struct deployment *deployment, const cha
     if (*other_system)
         nothing = str("no setting of %s found: %s", lookup->preset, other_system);
     return JOIN("; ", *found ? found : nothing,
-                IF(deployment->missing.replicas && *found, "assumed: %s",
-                   str_counted(deployment->missing.replicas, "replica")),
                 IF(deployment->overridden.count, "overridden by the scenario: %s",
                    strs_join(overridden, ", ")),
                 IF(*unused, "not used: %s", unused), with_facts ? deployment->image.words : "",
@@ -638,7 +637,9 @@ static bool apply_server_files(struct deployment *deployment, struct gathered_fi
 {
     struct lookup *lookup = &deployment->lookup;
     struct system_setup setup;
+    lookup->records_guards = true;
     bool ok = lookup_find_settings(lookup, files->items, files->count, error);
+    record_skipped_files(files, &lookup->shape);
     for (size_t i = 0; ok && i < lookup->found_count; i++)
         ok = store_found_value(deployment, &lookup->found[i], error);
     if (ok && found && found->before_upgrade)
@@ -652,7 +653,7 @@ static bool apply_server_files(struct deployment *deployment, struct gathered_fi
         set_option(deployment, &setup.texts[i]);
     apply_broker_settings(deployment);
     if (!deployment->caller_sizes_cluster)
-        deployment->missing =
+        deployment->unknown =
             apply_topology_to_scenario(deployment->json, deployment->mark, &lookup->shape);
     return true;
 }
@@ -742,12 +743,13 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         found->shape.is_foreign = !any;
         memcpy(found->values, deployment->values, sizeof found->values);
         memcpy(found->lines, deployment->lines, sizeof found->lines);
-        record_skipped_files(&files, &found->shape);
+        if (!files.count)
+            record_skipped_files(&files, &found->shape);
         found->has_version = *deployment->image.version;
         text_add(&found->summary, "%s", describe_files(deployment, summary, &files, found));
         text_add(&found->settings, "%s", describe_files(deployment, without_facts, &files, found));
-        if (deployment->missing.unknown && *deployment->missing.unknown)
-            text_add(&found->unknown, "%s", deployment->missing.unknown);
+        if (deployment->unknown && *deployment->unknown)
+            text_add(&found->unknown, "%s", deployment->unknown);
     }
     str_scope_end(scope);
     gathered_files_close(&files);
@@ -1327,6 +1329,12 @@ const char *broker_value_as_json(const char *name, const char *text)
 bool check_settings_file_not_empty(const struct scenario *scenario, struct error *error)
 {
     return !scenario->deployed_is_empty || refuse(error, "%s", scenario->deployed);
+}
+
+void scenario_ignore_unknown_facts(struct scenario *scenario)
+{
+    free(scenario->unknown_facts);
+    scenario->unknown_facts = NULL;
 }
 
 const char *broker_setting_for_key(const char *path, const char *value)

@@ -351,9 +351,12 @@ static void begin_job(struct job *job, struct paths *exercised, struct baseline_
 {
     if (!variant_read(&job->scenario, job->file, NULL, &job->given->settings.settings,
                       &job->error) ||
-        !check_settings_file_not_empty(&job->scenario, &job->error))
+        !check_settings_file_not_empty(&job->scenario, &job->error)) {
         refuse_job(job, GRADE_REFUSED, output);
-    else if (output->saves)
+        return;
+    }
+    scenario_ignore_unknown_facts(&job->scenario);
+    if (output->saves)
         save(job, output);
     else
         run_check(job, exercised, output);

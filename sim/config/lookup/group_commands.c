@@ -11,6 +11,7 @@
 #define NOT_UNDERSTOOD "may set the number of replicas in a way that raftsim cannot read"
 #define STREAM "stream str st ms s"
 #define CONSUMER "consumer con obs c"
+#define TOPIC_FLAGS "--topic --entity-name"
 #define ANY "*"
 #define SWITCHES                                                                                   \
     "--defaults --ack --force -f --if-not-exists --json -j --trace -v --verbose --compress "       \
@@ -26,60 +27,49 @@ static const struct verb {
     enum {
         EDITS,   /* without a size, nothing changes */
         CREATES, /* without a size, the group has `if_omitted`, or else the cluster's default */
-        HIDES,   /* without a size, the size is unknown */
-        STRANGE  /* with a size, the size is unknown */
+        UNKNOWN, /* the size is unknown, unless `size` gives it */
+        UNKNOWN_IF_SET /* the size is unknown if the command has `size` */
     } effect;
     uint32_t if_omitted;
-    uint8_t name_at, size_at; /* positions among the operands; a `size_at` of 0 is none */
-    bool keeps_default;
+    uint8_t name_at; /* the position of the group's name among the operands */
 } verbs[] = {
+    // clang-format off
     {"nats", "nats", {STREAM, "add create new"}, "stream", "--replicas", CREATES, .if_omitted = 1},
     {"nats", "nats", {STREAM, "edit update"}, "stream", .size = "--replicas"},
     {"nats", "nats", {STREAM, "copy cp"}, "stream", "--replicas", .name_at = 1},
-    {"nats", "nats", {STREAM, "restore"}, "stream", "--replicas", .effect = HIDES},
-    {"nats", "nats", {"backup account", "restore"}, "stream", "--replicas", .effect = HIDES},
+    {"nats", "nats", {STREAM " backup account", "restore"}, "stream", "--replicas",
+     .effect = UNKNOWN},
     {"nats", "nats", {STREAM, "find query cluster c"}, .noun = "stream"},
     {"nats", "nats", {CONSUMER, "add create new edit update"}, "consumer", .size = "--replicas"},
     {"nats", "nats", {"kv", "add new"}, "bucket", "--replicas", CREATES, .if_omitted = 1},
     {"nats", "nats", {"object obj", "add"}, "bucket", "--replicas", CREATES, .if_omitted = 1},
     {"nats", "nats", {"kv object obj", "edit"}, "bucket", .size = "--replicas"},
-    {"nats", "nats", {STREAM " kv object obj", ANY}, "stream", "--replicas", .effect = STRANGE},
+    {"nats", "nats", {STREAM " kv object obj", ANY}, "stream", "--replicas",
+     .effect = UNKNOWN_IF_SET},
     {"redpanda kafka", "rpk", {"topic", "create"}, "topic", "--replicas -r", .effect = CREATES},
     {"redpanda", "rpk", {"topic", "alter-config"}, "topic", .size = "replication.factor"},
-    {"redpanda", "rpk", {"topic", ANY}, "topic", "--replicas", .effect = STRANGE},
-    {"redpanda",
-     "rpk",
-     {"cluster redpanda", "config", "set"},
+    {"redpanda", "rpk", {"topic", ANY}, "topic", "--replicas", .effect = UNKNOWN_IF_SET},
+    {"redpanda", "rpk", {"cluster redpanda", "config", "set"},
      .size = "default_topic_replications"},
-    {"redpanda", "rpk", {"cluster", "config", "import"}, .effect = HIDES},
+    {"redpanda", "rpk", {"cluster", "config", "import"}, .effect = UNKNOWN},
     {"redpanda", "topics", {"--create"}, "topic", "--replication-factor", .effect = CREATES},
     {"redpanda", "configs", {"--alter"}, "topic", .size = "replication.factor"},
-    {"redpanda kafka", "reassign", {"--execute"}, "topic", .effect = HIDES},
+    {"kafka", "topics", {"--create"}, "topic", .size = "--replication-factor"},
+    {"redpanda kafka", "reassign", {"--execute"}, "topic", .effect = UNKNOWN},
     {"tikv", "pd ctl", {"config", "set"}, .size = "max-replicas"},
-    {"tikv", "pd ctl", {"config", "placement-rules", "save"}, "rule", .effect = HIDES},
-    {"tikv", "placement", {"rule-bundle", "set save"}, "rule", .effect = HIDES},
-    {"rabbitmq", "queues", {"shrink delete_member"}, "queue", .effect = HIDES},
+    {"tikv", "pd ctl", {"config", "placement-rules", "save"}, "rule", .effect = UNKNOWN},
+    {"tikv", "placement", {"rule-bundle", "set save"}, "rule", .effect = UNKNOWN},
+    {"rabbitmq", "queues", {"shrink delete_member"}, "queue", .effect = UNKNOWN},
+    {"rabbitmq", "rabbitmqctl", {"eval"}, .size = "quorum_cluster_size", .effect = UNKNOWN_IF_SET},
     {"cockroach", "cockroach", {"start-single-node"}, .effect = CREATES, .if_omitted = 1},
-    {"yugabyte", "admin", {"modify_placement_info"}, .effect = HIDES, .size_at = 1},
-    {"yugabyte", "admin", {"modify_table_placement_info"}, "table", .effect = HIDES},
+    {"yugabyte", "admin", {"modify_placement_info"}, .effect = UNKNOWN},
+    {"yugabyte", "admin", {"modify_table_placement_info"}, "table", .effect = UNKNOWN},
     {"yugabyte", "yugabyted", {"configure", "data_placement"}, .size = "--rf"},
     {"yugabyte", "ctl", {"create start"}, .size = "--rf"},
-    {"kudu",
-     "kudu",
-     {"table", "set_replication_factor"},
-     "table",
-     .effect = HIDES,
-     .name_at = 1,
-     .size_at = 2,
-     .keeps_default = true},
-    {"kudu",
-     "kudu",
-     {"table", "create"},
-     "table",
-     "num_replicas",
-     .name_at = 2,
-     .keeps_default = true},
-    {"kudu", "kudu", {"tablet", "change_config", "remove_replica"}, "tablet", .effect = HIDES},
+    {"kudu", "kudu", {"table", "set_replication_factor"}, "table", .effect = UNKNOWN},
+    {"kudu", "kudu", {"table", "create"}, "table", "num_replicas", .effect = UNKNOWN_IF_SET},
+    {"kudu", "kudu", {"tablet", "change_config", "remove_replica"}, "tablet", .effect = UNKNOWN},
+    // clang-format on
 };
 
 /* ---- commands ---- */
@@ -127,18 +117,20 @@ static struct strs list_operands(const struct entry *verb)
     return operands;
 }
 
-/* Returns the argument that gives the size; the last one wins. It has no word if there is none. */
+/* Returns the argument that gives the size; the last one wins. It has no word if there is none. A
+ * flag is a whole word, while a key may stand anywhere in one. */
 static struct occurrence find_size(const struct verb *verb, const struct entry *words,
                                    struct declared_groups *groups)
 {
     struct occurrence found = {0};
     for (const struct entry *item = words->first; verb->size && item; item = item->next) {
         const char *word = word_of(item);
-        bool is_short = is_flag(word) && word[1] != '-';
-        for (size_t size; (size = is_short ? strlen("-r") : find_next_name(&word)); word += size) {
-            word += starts_with(word, "redpanda.") ? strlen("redpanda.") : 0;
-            size = is_short ? size : name_size(word);
+        size_t flag = !is_flag(word) ? 0 : word[1] == '-' ? strcspn(word, "=") : strlen("-r");
+        bool wants_flag = is_flag(verb->size);
+        word += wants_flag ? 0 : flag;
+        for (size_t size; (size = wants_flag ? flag : find_next_name(&word)); word += size) {
             const char *name = str("%.*s", (int)size, word), *value = word + size;
+            name += starts_with(name, "redpanda.") ? strlen("redpanda.") : 0;
             value = *value ? value + strspn(value, "=\": ") : word_of(item->next);
             if (is_one_of(verb->size, name))
                 found = (struct occurrence){.word = name,
@@ -146,33 +138,26 @@ static struct occurrence find_size(const struct verb *verb, const struct entry *
                                             .line = item->line};
             else if (!verb->noun && !is_flag(name))
                 note_size_typo(groups, name, verb->size, item->line);
-            if (is_short)
-                break;
+            flag = 0;
         }
     }
     return found;
 }
 
-/* Returns true if raftsim reads the file too. A variable may name any declared group's file. */
-static bool has_file(const struct outline_walk *walk, const char *path, bool has_groups)
+/* Returns true if the size may be in another file, or in a variable that holds flags or a key. */
+static bool hides_size(const struct verb *verb, const struct entry *words, struct strs operands)
 {
-    bool found = has_groups && (strchr(path, '$') || starts_with(path, "/dev/"));
-    for (size_t i = 0; i < walk->outline->source_count; i++)
-        found |= is_one_of(path_basename(path), path_basename(walk->outline->sources[i].path));
-    for (size_t i = 0; i < walk->occurrence_count; i++)
-        found |= is_one_of(path_basename(path), walk->occurrences[i].word); /* in a ConfigMap */
-    return found;
-}
-
-static void add_group(const struct verb *verb, struct declared_group group,
-                      struct declared_groups *groups)
-{
-    for (size_t i = 0; verb->noun && verb->effect == EDITS && i < groups->count; i++)
-        if (strcmp(groups->items[i].name, group.name) == 0) {
-            groups->items[i] = group;
-            return;
-        }
-    declared_groups_add(groups, group);
+    bool hides = verb->effect == UNKNOWN || flag_value(words, "--replica-assignment") ||
+                 (is_one_of("stream", verb->noun) && verb->size && flag_value(words, "--config"));
+    for (const struct entry *item = words->first; verb->size && item; item = item->next)
+        hides |=
+            !is_flag(verb->size) &&
+            (starts_with(word_of(item), "--set=$") ||
+             (is_one_of("--set -s --add-config", word_of(item)) && *word_of(item->next) == '$'));
+    size_t first = verb->noun && !flag_value(words, TOPIC_FLAGS) ? verb->name_at + 1U : 0;
+    for (size_t i = first; verb->size && i < operands.count && (verb->noun || !i); i++)
+        hides |= *operands.items[i] == '$';
+    return hides && verb->effect != UNKNOWN_IF_SET;
 }
 
 static void read_command(const struct outline_walk *walk, const struct verb *verb,
@@ -181,68 +166,95 @@ static void read_command(const struct outline_walk *walk, const struct verb *ver
     const struct entry *end = find_verb(verb, words);
     const struct strs operands = list_operands(end);
     struct occurrence size = find_size(verb, words, groups);
-    if (verb->size_at && verb->size_at < operands.count)
-        size = (struct occurrence){
-            .word = word_of(end), .value = operands.items[verb->size_at], .line = end->line};
-    const char *file = is_one_of("nats", verb->tool) ? flag_value(words, "--config")
-                       : verb->noun                  ? NULL
-                                                     : flag_value(words, "-f --filename");
-    bool is_hidden = verb->effect == HIDES || file || flag_value(words, "--replica-assignment");
-    for (size_t i = 1; verb->effect == CREATES && verb->noun && i < operands.count; i++)
-        is_hidden |= *operands.items[i] == '$'; /* It may hold flags. */
-    if (!size.word && ((file && has_file(walk, file, groups->count)) || verb->effect == STRANGE ||
-                       (verb->effect == EDITS && !is_hidden)))
+    bool is_unknown =
+        size.word ? verb->effect == UNKNOWN_IF_SET : hides_size(verb, words, operands);
+    if (!size.word && !is_unknown && verb->effect != CREATES)
         return;
     size.line = size.word ? size.line : end->line;
-    const char *topic = flag_value(words, "--topic --entity-name");
-    const struct occurrence whole = {
-        .word = size.word ? size.word : word_of(end), .line = end->line, .items = end};
+    const char *topic = flag_value(words, TOPIC_FLAGS);
+    const struct occurrence whole = {.word = size.word ? size.word
+                                                       : str("the subcommand `%s`", word_of(end)),
+                                     .line = end->line,
+                                     .items = end};
+    const struct shape_count unknown =
+        mark_value_unreadable(count_with_source(&whole, 0), NOT_UNDERSTOOD);
     size_t at = verb->name_at;
     do {
         const char *name = at < operands.count ? operands.items[at] : NULL;
         struct declared_group group =
             declare_group(walk, verb->noun, topic ? topic : name, size, verb->if_omitted);
-        group.keeps_default = verb->keeps_default;
-        if (size.word ? verb->effect == STRANGE : is_hidden)
-            group.size = mark_value_unreadable(count_with_source(&whole, 0), NOT_UNDERSTOOD);
-        add_group(verb, group, groups);
-    } while (is_one_of("topic", verb->noun) && ++at < operands.count); /* rpk takes several */
+        group.size = is_unknown ? unknown : group.size;
+        /* An edit may not run, so a group that it enlarges has an unknown size. */
+        for (size_t i = 0; verb->noun && verb->effect == EDITS && i < groups->count; i++)
+            if (groups->items[i].size.value < group.size.value &&
+                strcmp(groups->items[i].name, group.name) == 0)
+                groups->items[i].size =
+                    mark_value_unreadable(group.size, "adds replicas only if this command runs");
+        declared_groups_add(groups, group);
+    } while (is_one_of("rpk", verb->tool) && verb->noun && ++at < operands.count);
 }
 
 /* ---- SQL ---- */
 
-/* Reads CockroachDB's "ALTER TABLE t CONFIGURE ZONE USING num_replicas = 5", and the
- * replica_placement of a tablespace of YugabyteDB. Only "RANGE default" sets the default. */
-static void read_statements(const struct outline_walk *walk, struct declared_groups *groups)
+/* A statement ends with a semicolon, or with the shell's quote at the end of a line. */
+static const char *find_end_of_statement(const char *at)
 {
-    const struct excerpt code = collect_code(walk);
-    const char *at = code.text, *noun = "zone", *name = NULL, *end = at;
-    const char *before[2] = {"", ""};
-    for (size_t size; (size = find_next_name(&at)); at += size) {
+    while (*at && *at != ';' &&
+           !(strchr("\"'", *at) && at[1] == '\n' && at[1 + strspn(at + 1, " \t\n")] != ','))
+        at += starts_with(at, "-- ") ? strcspn(at, "\n") : 1;
+    return at;
+}
+
+/* Reads the assignments of a statement whose scope is `noun` and `name`. Returns its end. */
+static const char *read_assignments(const struct outline_walk *walk, struct excerpt code,
+                                    const char *noun, const char *name,
+                                    struct declared_groups *groups)
+{
+    const char *at = code.text, *end = find_end_of_statement(at);
+    for (size_t size; (size = find_next_name(&at)) && at < end; at += size) {
         const char *word = str("%.*s", (int)size, at), *value = find_assigned_value(at);
         struct occurrence key = {.word = word, .line = code.lines[at - code.text]};
-        if (is_one_of("configure with", word)) {
-            noun =
-                is_one_of("range database table index tablespace", before[1]) ? before[1] : "zone";
-            name = before[0];
+        const char *next = at + size + strspn(at + size, " \t\n");
+        if (starts_with(word, "--")) { /* a comment */
+            size = strcspn(at, "\n");
+            continue;
         }
-        if (is_one_of("replica_placement", word) ||
-            (is_one_of("zone", word) && is_one_of("configure", before[0])))
-            end = at + strcspn(at, ";");
-        before[1] = before[0];
-        before[0] = word;
-        if (at < end && is_one_of("using", word) &&
-            strchr("${", at[size + strspn(at + size, " \t\n")]))
+        if (is_one_of("using", word) &&
+            (strchr("${", *next) || (!noun && is_among("default", next, name_size(next)))))
             value = "$";
-        else if (at >= end || !value || note_size_typo(groups, word, "num_replicas", key.line) ||
-                 !is_one_of("num_replicas num_voters", word) ||
+        else if (!value || note_size_typo(groups, word, "num_replicas", key.line) ||
+                 !is_one_of("num_replicas num_voters replication.max-replicas", word) ||
                  is_among("copy", value, name_size(value)))
             continue;
         key.value = str("%.*s", (int)strcspn(value, ",;\"'} \t\n"), value);
-        bool is_default = is_one_of("range", noun) && is_one_of("default", name);
-        struct declared_group group = declare_group(walk, is_default ? NULL : noun, name, key, 0);
+        struct declared_group group = declare_group(walk, noun, name, key, 0);
         group.keeps_default = true;
         declared_groups_add(groups, group);
+    }
+    return end;
+}
+
+/* Reads CockroachDB's "ALTER TABLE t CONFIGURE ZONE", YugabyteDB's "TABLESPACE t WITH
+ * (replica_placement" and TiDB's "SET CONFIG pd". Of zones, only "RANGE default" sets the default.
+ */
+static void read_statements(const struct outline_walk *walk, struct declared_groups *groups)
+{
+    const struct excerpt code = collect_code(walk);
+    const char *at = code.text, *noun = "", *name = "", *before = "";
+    for (size_t size; (size = find_next_name(&at));) {
+        const char *word = str("%.*s", (int)size, at);
+        at += is_one_of("--alter --create --set", word) ? strcspn(at, "\n") : size; /* a comment */
+        if (is_one_of("configure with config", before) &&
+            is_one_of("configure+zone with+replica_placement config+pd", JOIN("+", before, word))) {
+            bool is_default =
+                is_one_of("pd", word) || is_one_of("range+default", JOIN("+", noun, name));
+            noun = is_one_of("range database table index tablespace", noun) ? noun : "zone";
+            at = read_assignments(walk, excerpt_from(code, (size_t)(at - code.text)),
+                                  is_default ? NULL : noun, name, groups);
+        }
+        noun = name;
+        name = before;
+        before = word;
     }
 }
 
@@ -260,6 +272,6 @@ void read_group_commands(const struct outline_walk *walk, struct declared_groups
         if (verb < end)
             read_command(walk, verb, list->words, groups);
     }
-    if (has_word("cockroach yugabyte", walk->program->words))
+    if (has_word("cockroach yugabyte tikv", walk->program->words))
         read_statements(walk, groups);
 }

@@ -12,6 +12,7 @@
 #include "sim/config/lookup/embedded.h"
 #include "sim/config/lookup/group_sizes.h"
 #include "sim/config/lookup/members.h"
+#include "sim/config/lookup/producer_rules.h"
 #include "sim/config/lookup/typos.h"
 #include "sim/config/lookup/unsimulated.h"
 #include "sim/config/lookup/used_files.h"
@@ -277,6 +278,7 @@ static void locate_counts(const struct outline *outline, struct cluster_shape *s
     locate_count(outline, &shape->groups.smallest);
     locate_count(outline, &shape->groups.servers);
     locate_count(outline, &shape->groups.unknown);
+    locate_count(outline, &shape->acks);
     locate_count(outline, &shape->roles.source);
     locate_count(outline, &shape->roles.unread);
     for (size_t role = 0; role < SHAPE_ROLES; role++) {
@@ -307,7 +309,7 @@ static bool check_size_keys_spelling(const struct resolver *resolver)
             !is_cluster_size_key_ignored(resolver, &meant))
             return refuse_typo(walk, &walk->occurrences[i], meant.occurrence.word, resolver->error);
     }
-    return check_group_keys_spelling(walk, resolver->error);
+    return true;
 }
 
 /* Sorts each occurrence of a setting into lookup->found or lookup->unused, and derives the
@@ -355,9 +357,10 @@ static bool resolve_settings_and_size(struct resolver *resolver)
         lookup->relevance = FILE_OF_SYSTEM;
     for (uint32_t i = 0; i < lookup->danger_count; i++)
         lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
-    derive_cluster_shape(walk, &lookup->shape);
-    derive_group_size(walk, &lookup->shape);
-    if (lookup->shape.groups.count) {
+    bool ok = derive_cluster_shape(resolver->walk, &lookup->shape, resolver->error);
+    ok &= derive_group_size(walk, &lookup->shape, resolver->error);
+    find_unread_acks(walk, lookup);
+    if (lookup->shape.groups.count || walk->has_members) {
         lookup->relevance = FILE_OF_SYSTEM;
         resolver->walk->any_content = true;
     }
@@ -371,8 +374,7 @@ static bool resolve_settings_and_size(struct resolver *resolver)
                       outline_place(&lookup->outline, flag->line), lookup->program->config_flag,
                       lookup->preset,
                       text_shown(without_login(flag->value ? flag->value : "")).text);
-    return check_spelling(walk, resolver->error) && check_size_keys_spelling(resolver) &&
-           check_role_keys_spelling(walk, resolver->error) &&
+    return ok && check_spelling(walk, resolver->error) && check_size_keys_spelling(resolver) &&
            check_member_addresses(walk, resolver->error) && check_fixed_numbers(resolver) &&
            check_start_limits(resolver) && check_nodes_agree(resolver);
 }
@@ -400,8 +402,6 @@ static uint64_t hash_of_known_keys(const struct lookup *lookup)
         const struct shape_key *key = lookup->shape_keys[i];
         hash += name_hash(JOIN(" ", key->name, key->paths, key->within));
     }
-    for (uint32_t i = 0; i < lookup->danger_count; i++)
-        hash += lookup->dangers[i]->of_pods ? name_hash(lookup->dangers[i]->name) : 0;
     return hash;
 }
 
@@ -433,7 +433,7 @@ bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size
     struct resolver resolver = {.lookup = lookup, .walk = &walk, .error = error};
     ok = ok && resolve_settings_and_size(&resolver);
     map_close(&resolver.lines);
-    if (ok && !walk.any_content && !lookup->defaults_line && !lookup->shape.roles.source.state)
+    if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,
                     "%.200s: the file sets nothing, which may mean that an export failed; if the "
                     "cluster runs on defaults, add the comment \"" DEFAULTS_MARK "\"",

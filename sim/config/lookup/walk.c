@@ -10,10 +10,8 @@
 
 enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 };
 
+#define MESSAGE_COMMANDS "echo printf log logger info warn warning error die"
 #define COMMAND_KEYS "command entrypoint cmd args ExecStart Exec"
-#define PROSE_KEYS                                                                                 \
-    "annotations labels managedFields description documentation comment comments help summary "    \
-    "message msg notes status nodeSelector matchLabels"
 
 /* The walk's current position in the tree of the parsed file. */
 struct context {
@@ -208,9 +206,9 @@ static void enter_command_scope(struct outline_walk *walk, const struct entry *w
     const struct entry *program = program_word(walk->programs, walk->program, words);
     const char *name = path_basename(word_of(program)), *topic = flag_value(words, "--topic");
     struct config_scope scope = {.kind = SCOPE_COMMAND, .name = name, .line = words->line};
-    if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
+    if (is_one_of(MESSAGE_COMMANDS " cat tee", name)) { /* they write a file, or a message */
         const char *target = flag_value(words, ">");
-        if (is_one_of("echo printf", name) &&
+        if (is_one_of(MESSAGE_COMMANDS, name) &&
             (!target || is_one_of("2 /dev/null /dev/stderr", target)))
             enter_scope(walk, context, (struct config_scope){.kind = SCOPE_PROSE, .name = name});
         return;
@@ -565,32 +563,35 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
 
 /* ---- enclosing sections, containers and nodes ---- */
 
-/* Returns the chart that a release or one of its sources names, or NULL. */
-static const char *chart_of(const struct entry *source)
+/* Returns the chart that a release, a source or a repository names. The path of a chart in Git
+ * counts only if it names the system. Returns NULL if there is none. */
+static const char *chart_of(const struct program *program, const struct entry *source)
 {
-    const struct entry *chart = entry_member(source, "chart");
-    const char *name = entry_text(entry_member(chart, "spec"), "chart");
-    name = name ? name : entry_text(chart, "name path");
-    return name ? name : entry_text(source, "chart path");
+    const struct entry *section = entry_member(source, "chart");
+    const char *chart = entry_text(entry_member(section, "spec"), "chart");
+    chart = chart ? chart : entry_text(section && section->first ? section : source, "chart name");
+    if (chart && *chart != '.')
+        return path_basename(chart);
+    const char *path = chart ? chart : entry_text(source, "path url");
+    path = is_one_of(". ./", path) ? entry_text(source, "repoURL") : path;
+    if (!has_word(path, program->words))
+        return NULL;
+    return has_word(path_basename(path), program->words) ? path_basename(path) : path;
 }
 
 /* Returns the chart of a Flux or k3s release, or of an Argo CD application, or NULL. */
 static const char *find_chart(const struct outline_walk *walk, const struct entry *spec)
 {
-    const struct entry *sources = entry_member(spec, "sources"),
-                       *source = entry_member(spec, "source");
+    const struct entry *sources = entry_member(spec, "sources");
+    const struct entry *source = entry_member(spec, "source chartRef");
     for (const struct entry *item = sources ? sources->first : NULL; item; item = item->next)
-        if (!source || has_word(chart_of(item), walk->program->words))
+        if (!source || has_word(chart_of(walk->program, item), walk->program->words))
             source = item;
-    const char *reference = entry_text(entry_member(spec, "chartRef"), "name");
-    for (size_t i = 0; reference && i < walk->layers.count; i++) {
-        const struct entry *object = walk->layers.items[i].document;
-        if (is_one_of("OCIRepository", entry_text(object, "kind")) &&
-            is_one_of(reference, entry_text(entry_member(object, "metadata"), "name")))
-            return entry_text(entry_member(object, "spec"), "url");
-    }
-    const char *chart = reference ? reference : chart_of(source ? source : spec);
-    return chart && strcmp(chart, ".") != 0 ? chart : entry_text(source, "repoURL");
+    const char *name = entry_text(entry_member(spec, "chartRef"), "name");
+    const uint64_t *index = name ? map_find(&walk->layers.repositories, name_hash(name), 0) : NULL;
+    if (index)
+        source = entry_member(walk->layers.items[*index].document, "spec");
+    return chart_of(walk->program, source ? source : spec);
 }
 
 /* Returns the object's scope. A KafkaTopic gives a topic's scope, and a release is named after its
@@ -603,10 +604,7 @@ static struct config_scope scope_of_kubernetes_object(const struct outline_walk 
     const char *chart = walk->program && is_one_of(HELM_KINDS, kind)
                             ? find_chart(walk, entry_member(map, "spec"))
                             : NULL;
-    if (chart) /* A path may be "vault/overlays/prod" or "charts/vault". */
-        name = has_word(path_basename(chart), walk->program->words) || strstr(chart, "://")
-                   ? path_basename(chart)
-                   : chart;
+    name = chart ? chart : name;
     if (is_one_of("KafkaTopic", kind)) {
         const char *topic = entry_text(entry_member(map, "spec"), "topicName");
         return (struct config_scope){.kind = SCOPE_TOPIC, .name = topic ? topic : name};
@@ -659,7 +657,7 @@ static struct config_scope scope_of_entry(const struct outline_walk *walk,
      * or embedded files. */
     bool plain = context->own_file && entry->kind == ENTRY_TEXT &&
                  (context->syntax == SYNTAX_PROPERTIES || context->syntax == SYNTAX_TOML);
-    if (is_one_of(PROSE_KEYS, key) || (plain && key))
+    if (is_prose_key(key) || (plain && key))
         return (struct config_scope){.kind = SCOPE_PROSE, .name = key};
     if (entry_text(map, "kind") && entry_member(map, "metadata spec apiVersion"))
         return scope_of_kubernetes_object(walk, map);
@@ -691,13 +689,6 @@ static struct config_scope scope_of_entry(const struct outline_walk *walk,
     return scope;
 }
 
-/* Marks the lines of a block that Terraform repeats any number of times. */
-static void mark_conditional(struct outline *outline, const struct entry *block)
-{
-    for (uint32_t line = block->line; line <= entry_last_line(block); line++)
-        outline->conditional[line] = true;
-}
-
 /* Finds the settings in one entry of the parsed file and in everything below it. */
 static void visit_entry(struct outline_walk *walk, const struct entry *entry,
                         const struct context *outer)
@@ -721,8 +712,6 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
     if (entry->kind != ENTRY_TEXT || scope.kind != SCOPE_SECTION ||
         strpbrk(entry->value.text, " =\n"))
         enter_scope(walk, &context, scope);
-    if (context.syntax == SYNTAX_HCL && is_one_of("dynamic", context.key))
-        mark_conditional(walk->outline, entry);
     switch (entry->kind) {
     case ENTRY_MAP:
         visit_map(walk, entry, &context);
