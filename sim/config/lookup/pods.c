@@ -20,12 +20,6 @@
 
 enum { SMALLEST_REDUNDANT_SIZE = 3 };
 
-static const struct entry *first_in(const struct entry *map, const char *keys)
-{
-    const struct entry *member = entry_member(map, keys);
-    return member ? member->first : NULL;
-}
-
 static const struct entry *pod_template(const struct server_group *group)
 {
     if (is_one_of("Pod", entry_text(group->section, "kind")))
@@ -50,6 +44,16 @@ static void record_guard(struct cluster_shape *shape, enum gate_subject subject,
     struct guard guard = {
         .subject = subject, .id = (uint32_t)name_hash(name), .strength = strength};
     guard_set_path(&guard, name);
+    shape_add_guard(shape, guard);
+}
+
+/* Records a name that may come or go, but must not give way to another one for the same thing. */
+static void record_name(struct cluster_shape *shape, const char *thing, const char *name,
+                        const char *shown)
+{
+    struct guard guard = {GATE_DATA, GUARD_NAME, .family = guard_hash(thing), .strength = !!name};
+    guard.id = guard.family << 16 ^ guard_hash(JOIN("", name));
+    guard_set_path(&guard, shown);
     shape_add_guard(shape, guard);
 }
 
@@ -250,6 +254,13 @@ static size_t source_size(const char *volume)
     return colon ? (size_t)(colon - volume) : strlen(volume);
 }
 
+/* Returns where a Compose volume is mounted, perhaps followed by ":OPTIONS", or NULL. */
+static const char *target_of_volume(const struct entry *item)
+{
+    const char *colon = colon_before_target(word_of(item));
+    return colon ? colon + 1 : item->first ? entry_text(item, "target") : word_of(item);
+}
+
 static struct data_mount find_data_mount(const struct outline_walk *walk,
                                          const struct server_group *group, const char *directory)
 {
@@ -265,10 +276,7 @@ static struct data_mount find_data_mount(const struct outline_walk *walk,
         const char *colon = colon_before_target(word_of(item));
         const struct entry *type = entry_member(item, "type");
         bool is_named = colon && strchr(word_of(item), '/') > colon;
-        const char *path = colon         ? colon + 1
-                           : item->first ? entry_text(item, "target")
-                                         : word_of(item);
-        consider_mount(&best, item, path, is_named ? word_of(item) : NULL,
+        consider_mount(&best, item, target_of_volume(item), is_named ? word_of(item) : NULL,
                        is_one_of("tmpfs", word_of(type)) ? type : NULL);
     }
     consider_mount(&best, tmpfs, word_of(tmpfs), NULL, tmpfs);
@@ -347,6 +355,21 @@ static void record_volume(struct cluster_shape *shape, const char *source,
     record_location(shape, "data-volume", name, strlen(name));
 }
 
+/* Compose's top-level "volumes" may say which of Docker's volumes a source stands for. */
+static void read_volume_definition(const struct outline_walk *walk, const char *source,
+                                   struct cluster_shape *shape)
+{
+    const char *key = str("%.*s", (int)source_size(source), source), *name = "";
+    for (size_t i = 0; i < walk->layers.count; i++) {
+        const struct entry *volume =
+            entry_member(entry_member(walk->layers.items[i].document, "volumes"), key);
+        const struct entry *external = entry_member(volume, "external");
+        const char *own = entry_text(external && external->first ? external : volume, "name");
+        name = own ? own : is_one_of("true", word_of(external)) ? key : name;
+    }
+    record_name(shape, key, name, "the name of a data volume");
+}
+
 /* Returns true if the group's data directory is known to be on a lasting volume. */
 static bool read_disks(const struct outline_walk *walk, const struct server_group *group,
                        struct map *users, struct cluster_shape *shape)
@@ -386,6 +409,8 @@ static bool read_disks(const struct outline_walk *walk, const struct server_grou
         return false;
     bool is_template = group->object && !find_volume(group, entry_text(mount.item, "name"));
     record_volume(shape, source, is_template ? group->object : NULL);
+    if (!group->object)
+        read_volume_definition(walk, source, shape);
     if (directory.value || !directory.word)
         read_place_on_volume(group, &mount, source, users, shape);
     /* Without the directory, it remains an assumption that the data is on this volume. */
@@ -394,6 +419,55 @@ static bool read_disks(const struct outline_walk *walk, const struct server_grou
             shape->lose_disks[role] = count_with_source(
                 &(struct occurrence){.word = "volume", .line = mount.item->line}, 0);
     return directory.value != NULL;
+}
+
+/* ---- servers that do not give the voters, and so have no group ---- */
+
+static void read_data_mounts(const struct outline_walk *walk, const struct entry *service,
+                             struct cluster_shape *shape)
+{
+    for (const struct entry *item = first_in(service, "volumes"); item; item = item->next) {
+        const char *source = lasting_source(&(struct server_group){0}, item);
+        const char *target = JOIN("", target_of_volume(item));
+        target = str("%.*s", (int)strcspn(target, ":"), target);
+        if (!source || has_word(path_basename(target), CONFIG_WORDS " backup logs") ||
+            !looks_like_data(walk->program->words, NULL, target))
+            continue;
+        record_guard(shape, GATE_DATA, "a data volume", 1);
+        record_name(shape, "mount", str("%.*s:%s", (int)source_size(source), source, target),
+                    "a data volume");
+        read_volume_definition(walk, source, shape);
+    }
+}
+
+/* Returns true if a command in the container starts a server. Shells have the same image. */
+static bool starts_server(const struct config_scopes *scopes, uint32_t container)
+{
+    for (uint32_t i = container + 1; i < scopes->count && scopes->items[i].parent >= container; i++)
+        if (scopes->items[i].kind == SCOPE_COMMAND &&
+            has_word(scopes->items[i].name, "keeper master mongod server tserver yugabyted"))
+            return true;
+    return false;
+}
+
+static void read_uncounted_servers(const struct outline_walk *walk,
+                                   const struct server_count *servers, struct cluster_shape *shape)
+{
+    struct container_rating *ratings = rate_containers(walk);
+    int32_t count = 0;
+    for (size_t i = 0; i < servers->group_count; i++)
+        count += (int32_t)min_u64(servers->groups[i].size, SMALLEST_REDUNDANT_SIZE);
+    for (uint32_t i = 0; i < walk->scopes.count; i++) {
+        const struct config_scope *scope = &walk->scopes.items[i];
+        if (ratings[i].verdict < MAYBE_SERVER || scope->server || !scope->has_our_image ||
+            has_word(scope->name, "mongos router") ||
+            (ratings[i].verdict == MAYBE_SERVER && !starts_server(&walk->scopes, i)))
+            continue;
+        count++;
+        read_data_mounts(walk, scope->entry, shape);
+    }
+    record_guard(shape, GATE_MEMBERS, UNCOUNTED_SERVERS, count);
+    free(ratings);
 }
 
 /* ---- hosts ---- */
@@ -535,13 +609,19 @@ static uint32_t hash_of_labels(const struct entry *entry, unsigned depth)
     return hash;
 }
 
-/* Returns 0 if the selector is known to select servers, so that their labels may change. */
-static uint32_t hash_of_selector(const struct entry *selector, const struct server_count *servers)
+/* Returns a hash of the pods that a term applies to. Labels that are known to select the servers
+ * are left out, so that they may change. Without a selector, a term applies to no pod. */
+static uint32_t hash_of_selection(const struct entry *term, const struct server_count *servers)
 {
+    const struct entry *selector = entry_member(term, "labelSelector");
+    uint32_t hash = selector ? hash_of_labels(selector, 4) : 2;
     for (size_t i = 0; i < servers->group_count; i++)
-        if (selects(selector, &servers->groups[i]))
-            return 0;
-    return selector ? hash_of_labels(selector, 4) : 0;
+        hash = selects(selector, &servers->groups[i]) ? 0 : hash;
+    for (const struct entry *key = term->first; key; key = key->next)
+        if (key->first &&
+            is_one_of("namespaces namespaceSelector matchLabelKeys mismatchLabelKeys", key->key))
+            hash += guard_hash(key->key) + hash_of_labels(key, 4);
+    return hash;
 }
 
 /* Records a term of an affinity or a spread constraint. A required anti-affinity is the strongest,
@@ -556,24 +636,27 @@ static void read_spreading_term(const struct outline_walk *walk, uint32_t index,
     topology = topology || !skew ? topology : term->key;
     if (!topology || !*topology || !describes_pods(walk, index))
         return;
-    struct guard guard = guard_in_scope(walk, index, GATE_PLACEMENT, "topologyKey");
     bool is_soft = is_one_of("ScheduleAnyway", entry_text(term, "whenUnsatisfiable"));
     const struct config_scope *object = scopes_find_enclosing(&walk->scopes, index, SCOPE_OBJECT);
     if (is_soft && has_word(topology, "zone") && object && is_rabbitmq_cluster(object->entry))
         return; /* the operator's default */
     const char *weight = entry_text(outer, "weight");
+    bool attracts = strstr(path_of_scope(walk, index), "podAffinity.");
+    const char *shown = str("a %s %s", is_soft || weight ? "preferred" : "required",
+                            skew       ? "spread"
+                            : attracts ? "affinity"
+                                       : "anti-affinity");
+    struct guard guard =
+        guard_in_scope(walk, index, GATE_PLACEMENT, is_one_of("rack", term->key) ? "rack" : shown);
     guard.strength = skew     ? (is_soft ? PREFERRED : ENFORCED) + WEIGHT_MAX + 1
                      : weight ? PREFERRED
                               : EXCLUSIVE;
     int32_t number =
         (int32_t)min_u64(strtoull(skew ? skew : JOIN("", weight), NULL, 10), WEIGHT_MAX);
     guard.strength += skew ? -number : number;
-    if (strstr(path_of_scope(walk, index), "podAffinity.")) {
-        guard.strength = -guard.strength;
-        guard.id++;
-    }
-    guard.id += (uint32_t)name_hash(path_basename(topology)) +
-                hash_of_selector(entry_member(term, "labelSelector"), servers);
+    guard.strength *= attracts ? -1 : 1;
+    guard.id +=
+        (uint32_t)name_hash(path_basename(topology)) + hash_of_selection(term, servers) + attracts;
     shape_add_guard(shape, guard);
 }
 
@@ -592,17 +675,24 @@ static void read_owner_of_claims(const struct outline_walk *walk, uint32_t index
         !describes_pods(walk, index))
         return;
     const struct entry *helm = entry_member(entry_member(spec, "source"), "helm");
-    const struct entry *name = entry_member(helm ? helm : spec, "releaseName");
-    const struct entry *space = entry_member(spec, "targetNamespace");
-    space = space ? space : entry_member(entry_member(spec, "destination"), "namespace");
-    const struct entry *parts[] = {name ? name : entry_member(metadata, "name"),
-                                   space ? space : entry_member(metadata, "namespace")};
-    for (uint32_t i = 0; i < countof(parts); i++) {
-        struct guard guard = {GATE_DATA, GUARD_NAME, .family = i + 1, .strength = !!parts[i]};
-        guard.id = guard_hash(word_of(parts[i])) << 1 | i;
-        guard_set_path(&guard, str("the %s of the %s", i ? "namespace" : "name", kind));
-        shape_add_guard(shape, guard);
-    }
+    const char *name = entry_text(helm ? helm : spec, "releaseName");
+    const char *space = entry_text(spec, "targetNamespace");
+    space = space ? space : entry_text(entry_member(spec, "destination"), "namespace");
+    record_name(shape, "name", name ? name : entry_text(metadata, "name"),
+                str("the %s's name", kind));
+    record_name(shape, "namespace", space ? space : entry_text(metadata, "namespace"),
+                str("the %s's namespace", kind));
+    record_name(shape, "service", entry_text(spec, "serviceName"), "serviceName");
+    record_name(shape, "cluster",
+                entry_text(entry_member(metadata, "labels"), "strimzi.io/cluster"),
+                "strimzi.io/cluster");
+}
+
+static bool may_share_namespace(const struct entry *object, const struct entry *other)
+{
+    const char *own = entry_text(entry_member(object, "metadata"), "namespace");
+    const char *others = entry_text(entry_member(other, "metadata"), "namespace");
+    return !own || !others || strcmp(own, others) == 0;
 }
 
 static void read_budget_object(const struct outline_walk *walk, uint32_t index,
@@ -613,7 +703,8 @@ static void read_budget_object(const struct outline_walk *walk, uint32_t index,
     uint64_t pods = 0, by_role[SHAPE_ROLES] = {0};
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
-        if (!selects(selector, group))
+        if (!selects(selector, group) ||
+            !may_share_namespace(walk->scopes.items[index].entry, group->object))
             continue;
         /* Other operators create a budget of their own. */
         if (group->container || is_rabbitmq_cluster(group->object))
@@ -638,10 +729,6 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
         is_mounted |= read_disks(walk, group, &disk_users, shape);
-        /* If the pods give the number of voters, the loss of one is simulated instead. */
-        if (!can_count_voters(walk))
-            record_guard(shape, GATE_MEMBERS, "spec.replicas",
-                         (int32_t)min_u64(group->size, SMALLEST_REDUNDANT_SIZE));
         const char *host;
         uint32_t hosts;
         const struct entry *source = find_pin(rabbitmq_pod_override(group->object), &host, &hosts);
@@ -660,6 +747,8 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
     }
     map_close(&on_host);
     map_close(&disk_users);
+    if (walk->program && !can_count_voters(walk))
+        read_uncounted_servers(walk, servers, shape);
     if (!is_mounted)
         read_data_directories(walk, servers, shape);
     for (uint32_t i = 0; i < walk->scopes.count; i++) {

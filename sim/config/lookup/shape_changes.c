@@ -7,6 +7,7 @@
 #include "sim/base/str.h"
 #include "sim/base/suggest.h"
 #include "sim/config/lookup/shape.h"
+#include "sim/config/lookup/subjects.h"
 
 /* --accept-change takes these names, and the name of any dangerous setting. */
 static const char *const accepted_names[SHAPE_PARTS] = {
@@ -19,14 +20,14 @@ static const struct {
     const char *names, *risk;
 } subjects[GATE_SUBJECTS] = {
     [GATE_MEMBERS] = {"voters brokers redundancy", "leave the cluster with fewer members"},
-    [GATE_PLACEMENT] = {"placement podAntiAffinity zones", "put servers in one host or zone"},
+    [GATE_PLACEMENT] = {"placement podAntiAffinity", "put servers in one host or zone"},
     [GATE_DISRUPTIONS] = {"disruptions PodDisruptionBudget terminationGracePeriodSeconds",
                           "stop several servers at once, or one without warning"},
     [GATE_DATA] = {"data-volume volumeClaimTemplates", "start a server without its data"},
     [GATE_IDENTITY] = {"identity data-directory", "keep a server from using its data"},
     [GATE_ROLES] = {"roles", "leave fewer servers that vote or hold data"},
     [GATE_REPLICAS] = {"replicas", "leave fewer copies of some data"},
-    [GATE_ACKS] = {"acks min-isr", "acknowledge writes that can still be lost"}};
+    [GATE_ACKS] = {"acks", "acknowledge writes that can still be lost"}};
 
 /* ---- settings that are not simulated ---- */
 
@@ -267,10 +268,17 @@ static const struct shape_count *servers_of_role(const struct cluster_shape *sha
     return role == SHAPE_VOTERS ? shape_servers(shape) : &shape->facts[role];
 }
 
+static struct guard guard_like(const struct cluster_shape *shape, const struct guard *like)
+{
+    uint32_t at = find_guard(shape, like);
+    return at < shape->guard_count ? shape->guards[at] : (struct guard){.count = 1};
+}
+
 /* A file may repeat a setting for each server, so counts mean little if the size changes. */
 static bool has_same_size(const struct shape_pair *pair)
 {
-    bool same = true;
+    const struct guard servers = {GATE_MEMBERS, .id = (uint32_t)name_hash(UNCOUNTED_SERVERS)};
+    bool same = guard_like(pair->a, &servers).strength == guard_like(pair->b, &servers).strength;
     for (size_t role = 0; role < SHAPE_ROLES; role++)
         same &= servers_of_role(pair->a, role)->value == servers_of_role(pair->b, role)->value;
     return same;
@@ -286,18 +294,13 @@ static int64_t unread_size(const struct shape_pair *pair, size_t role)
                                                                                    : old->simulated;
 }
 
-static struct guard guard_like(const struct cluster_shape *shape, const struct guard *like)
-{
-    uint32_t at = find_guard(shape, like);
-    return at < shape->guard_count ? shape->guards[at] : (struct guard){.count = 1};
-}
-
 /* Returns true if the guard, which is either side's, has lost strength. */
 static bool is_weakened(const struct shape_pair *pair, const struct guard *guard)
 {
     const struct guard a = guard_like(pair->a, guard), b = guard_like(pair->b, guard);
-    bool falls = has_same_size(pair)
-                     ? b.strength < a.strength
+    bool falls = has_same_size(pair) ? b.strength < a.strength
+                 : guard->subject == GATE_IDENTITY
+                     ? !b.strength
                      : (int64_t)b.strength * a.count < (int64_t)a.strength * b.count;
     if (guard->kind == GUARD_NAME) {
         for (const struct guard *old = pair->a->guards;
@@ -336,16 +339,37 @@ static const struct shape_count *unknown_of(const struct cluster_shape *shape,
     return facts[subject] && facts[subject]->state == SHAPE_UNREADABLE ? facts[subject] : NULL;
 }
 
+/* Returns the whole path of a key that both files have with different values, or else the key. */
+static const char *locate_key(const struct shape_pair *pair, const char *key)
+{
+    for (uint32_t i = 0; i < pair->b->other_count; i++) {
+        const struct other_key *now = &pair->b->others[i], *old = find_other_key(pair->a, now->key);
+        const char *dot = strrchr(now->key, '.');
+        if (old && old->hash != now->hash && now->naming != NAMED_NEVER && dot &&
+            strcmp(dot + 1, key) == 0)
+            return now->key;
+    }
+    return str("%s", key);
+}
+
 static void report_subject(struct shape_pair *pair, enum gate_subject subject)
 {
     struct strs paths = {0};
+    bool is_risk = false;
     for (size_t side = 0; side < 2; side++) {
-        const struct cluster_shape *shape = side ? pair->a : pair->b;
+        const struct cluster_shape *shape = side ? pair->b : pair->a;
         for (const struct guard *one = shape->guards; one < shape->guards + shape->guard_count;
              one++)
-            if (one->subject == subject && is_weakened(pair, one) && (*one->path || !paths.count))
-                strs_add_once(&paths, *one->path ? one->path : "a key that the baseline had");
+            if (one->subject == subject && is_weakened(pair, one)) {
+                /* A guard that both sides have is named as it was. A baseline has no names. */
+                const struct guard old = guard_like(pair->a, one);
+                is_risk = true;
+                if (*one->path)
+                    strs_add_once(&paths, locate_key(pair, *old.path ? old.path : one->path));
+            }
     }
+    if (is_risk && !paths.count)
+        strs_add(&paths, "a key that the baseline had");
     /* A fact that both sides lack in the same way is no risk. */
     const struct shape_count *old = unknown_of(pair->a, subject),
                              *new = unknown_of(pair->b, subject);

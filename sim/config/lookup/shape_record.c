@@ -375,6 +375,8 @@ struct cluster_shape *shape_without_new_dangers(const cJSON *record,
         if (danger->when != DANGER_CHANGED && !find_danger(record, guard_id(danger)))
             shape->dangers[i] = (struct danger_state){.danger = danger};
     }
+    /* An older baseline may have had the same hazards. Only those that a row rates as unsafe count
+     * as new; their ID, which includes no value, is that of their family. */
     for (uint32_t i = 0; record && !first_row(record, "subjects") && i < shape->guard_count; i++)
         if (shape->guards[i].strength < 0 && shape->guards[i].id == shape->guards[i].family)
             shape->guards[i].strength = 0;

@@ -12,17 +12,17 @@
 
 #define VOLUME_KEYS "persistence persistentVolume dataStorage storage fileStore fileStorage pvc"
 #define UPDATES "Recreate / RollingUpdate * / OnDelete"
-#define WRITE_CONCERNS "0 / 1 / * / majority"
+#define WRITE_CONCERNS "0 / 1 / majority *"
 #define SERVER_LISTS                                                                               \
     "~brokers ~controllers ~controlplane ~controlplanes ~hosts ~ips ~masters ~members ~nodes "     \
-    "~peers ~planes ~routes ~seeds ~servers ~voters"
+    "~peers ~planes ~routes ~seeds ~servers ~voters for_each"
 /* The names of what runs or is stored beside the servers. */
 #define OTHER_PARTS                                                                                \
     TOOL_WORDS " agents audit auth autoscaling backups bootstrap cache catalog cert certs "        \
                "console cron csi dns external ingress job jobs log logging logs metrics mongos "   \
-               "monitor monitoring plugins probe provisioning resolver resources secret sidecars " \
-               "snapshot "                                                                         \
-               "snapshots telemetry test tests tiered tls tmp tolerations webhook workers"
+               "monitor monitoring plugins probe provisioning recovery resolver resources secret " \
+               "sidecars snapshot snapshots telemetry test tests tiered tls tmp tolerations "      \
+               "webhook workers"
 
 /* ---- whose key it is ---- */
 
@@ -42,11 +42,18 @@ const char *path_of_scope(const struct outline_walk *walk, uint32_t index)
     return path;
 }
 
-static bool is_within(const struct outline_walk *walk, uint32_t index, const char *keys)
+/* Returns the innermost section that has one of these keys, or 0. */
+static uint32_t find_section(const struct outline_walk *walk, uint32_t index, const char *keys)
 {
     while (index && !is_one_of(keys, key_of_scope(&walk->scopes.items[index])))
         index = walk->scopes.items[index].parent;
-    return index != 0;
+    return index;
+}
+
+/* A server's setting may move to another section or file. A key of a deployment may not. */
+static bool is_setting(enum gate_subject subject)
+{
+    return subject >= GATE_IDENTITY;
 }
 
 static bool is_other_part(const struct outline_walk *walk, const struct config_scope *scope)
@@ -60,7 +67,7 @@ static bool is_other_part(const struct outline_walk *walk, const struct config_s
     if (scope->kind == SCOPE_PROSE)
         return !is_one_of("nodeSelector", name);
     if (is_one_of(HELM_KINDS, kind))
-        return !scope->holds_ours && !section_path(walk, scope, false);
+        return !walk->program || (!scope->holds_ours && !section_path(walk, scope, false));
     if (scope->entry && is_one_of("persistence", walk->scopes.items[scope->parent].name))
         return !has_word(name, "data single multiple") && scope->name_kind != NAME_OF_SYSTEM;
     if (scope->kind == SCOPE_PROGRAM || is_one_of("Deployment StatefulSet DaemonSet", kind) ||
@@ -98,8 +105,8 @@ struct guard guard_in_scope(const struct outline_walk *walk, uint32_t index,
         "spec values valuesObject valuesContent helm source sources affinity podAntiAffinity "
         "podAffinityTerm topologySpreadConstraints override statefulSet template";
     struct guard guard = {.subject = subject};
-    guard_set_path(&guard, JOIN(".", path_of_scope(walk, index), key));
-    for (; index && subject < GATE_IDENTITY; index = walk->scopes.items[index].parent) {
+    guard_set_path(&guard, key);
+    for (; index && !is_setting(subject); index = walk->scopes.items[index].parent) {
         const struct config_scope *scope = &walk->scopes.items[index];
         const char *name = subject == GATE_MEMBERS && scope->kind == SCOPE_SECTION
                                ? scope->name
@@ -117,6 +124,7 @@ struct guard guard_in_scope(const struct outline_walk *walk, uint32_t index,
 struct rated_key {
     const struct occurrence *key;
     const struct entry *section;
+    const struct entry *node_terms; /* the alternatives of the enclosing node affinity, or NULL */
     const char *value;
     uint32_t servers;
     const char *variant; /* set by a rating: keys are compared only if their variants are equal */
@@ -203,20 +211,35 @@ static int32_t rate_outage(struct rated_key *rated)
     return down > 1 ? (int32_t)(1 - down) : 0;
 }
 
+static int32_t count_values(const struct entry *rule)
+{
+    int32_t count =
+        size_of_value(&(struct occurrence){.items = first_in(rule, "values value")}, false);
+    return count + !count;
+}
+
+static bool names_place(const char *label)
+{
+    return has_word(label, "datacenter hostname unique zone") || strstr(label, "node.id");
+}
+
 /* It is a hazard if a rule allows fewer than three hosts or zones. */
 static int32_t rate_pin(struct rated_key *rated)
 {
-    static const char *const places = "datacenter hostname id unique zone";
+    enum { ONE_PLACE = -10, TWO_PLACES = -1 };
     for (const struct entry *item = rated->key->items; item; item = item->next)
-        if (has_word(word_of(item), places) && strstr(word_of(item), "=="))
+        if (names_place(word_of(item)) && strstr(word_of(item), "=="))
             rated->variant = word_of(item);
-    const struct entry *values = entry_member(rated->section, "values value");
-    if (!values || !has_word(rated->value, places) ||
+    if (!entry_member(rated->section, "values value") || !names_place(rated->value) ||
         has_word(entry_text(rated->section, "operator type"), "not soft distinct regexp any") ||
         is_one_of("!=", entry_text(rated->section, "operator")))
         return -(rated->variant != NULL);
-    int32_t count = size_of_value(&(struct occurrence){.items = values->first}, false);
-    return count < 3 ? count + !count - 3 : 0;
+    int32_t count = 0;
+    for (const struct entry *term = rated->node_terms; term && count < 3; term = term->next)
+        for (const struct entry *rule = first_in(term, "matchExpressions"); rule; rule = rule->next)
+            count += is_one_of(rated->value, entry_text(rule, "key")) ? count_values(rule) : 0;
+    count = count ? count : count_values(rated->section);
+    return count == 1 ? ONE_PLACE : count == 2 ? TWO_PLACES : 0;
 }
 
 static int32_t rate_data_mounts(struct rated_key *rated)
@@ -230,15 +253,6 @@ static int32_t rate_data_mounts(struct rated_key *rated)
 static int32_t rate_empty_volume(struct rated_key *rated)
 {
     return -has_word(entry_text(rated->section, "name"), "data datadir");
-}
-
-static int32_t rate_write_concern(struct rated_key *rated)
-{
-    const char *option = strstr(rated->value, "?w=");
-    option = option ? option : strstr(rated->value, "&w=");
-    if (!option || !starts_with(rated->value, "mongodb"))
-        return 0;
-    return option[3] == 'm' ? 1 : option[3] == '0' ? -2 : -1;
 }
 
 /* ---- the table ---- */
@@ -271,10 +285,10 @@ static const struct key_rule rules[] = {
 static int32_t step_of(const char *order, const char *value)
 {
     for (int32_t step = 0; order; step++) {
-        const char *end = strchr(order, '/');
+        const char *end = strstr(order, " / ");
         if (is_one_of(str("%.*s", end ? (int)(end - order) : (int)strlen(order), order), value))
             return *value ? step : -1;
-        order = end ? end + 2 : NULL;
+        order = end ? end + 3 : NULL;
     }
     return -1;
 }
@@ -290,32 +304,66 @@ static const char *value_of(const struct occurrence *key)
     return !*value || is_one_of("null ~", value) ? "none" : value;
 }
 
-static void apply_rule(const struct key_rule *rule, struct rated_key rated, struct guard guard,
+/* A hazard stops the gate when it comes, and a protection when it goes. */
+static void record_hazard(struct cluster_shape *shape, struct guard guard, const char *value)
+{
+    guard.id = ~(guard.id + guard_hash(value));
+    guard.strength = -1;
+    shape_add_guard(shape, guard);
+}
+
+static void record_protection(struct cluster_shape *shape, struct guard guard, const char *value)
+{
+    guard.id += value ? guard_hash(value) : 0;
+    guard.strength = 1;
+    shape_add_guard(shape, guard);
+}
+
+void record_fixed_value(struct cluster_shape *shape, struct guard guard, const char *value)
+{
+    record_protection(shape, guard, value);
+    record_hazard(shape, guard, value);
+}
+
+/* Records a value that the row cannot rate. */
+static void record_other_value(const struct key_rule *rule, const char *value, struct guard guard,
+                               struct cluster_shape *shape)
+{
+    if (rule->otherwise == REPLACE)
+        guard.kind = GUARD_NAME;
+    else if (is_setting(guard.subject))
+        guard.kind = GUARD_SHARED;
+    if (rule->otherwise != AVOID)
+        record_protection(shape, guard, rule->otherwise == EXIST ? NULL : value);
+    if (rule->otherwise == AVOID || rule->otherwise == FIX)
+        record_hazard(shape, guard, value);
+}
+
+/* Returns false if the row ignores the key's value. */
+static bool apply_rule(const struct key_rule *rule, struct rated_key rated, struct guard guard,
                        struct cluster_shape *shape)
 {
     int32_t step = step_of(rule->order, rated.value);
-    guard.kind = rule->kind;
-    guard.family = guard.id;
     if (rule->rate || step >= 0) {
         guard.strength = rule->rate ? rule->rate(&rated) : step - step_of(rule->order, "*");
         guard.id += rated.variant ? guard_hash(rated.variant) : 0;
         shape_add_guard(shape, guard);
-        return;
+        return true;
     }
-    if (rule->otherwise == IGNORE || is_one_of("none empty", rated.value))
-        return;
-    bool is_setting = guard.subject >= GATE_IDENTITY;
-    guard.kind = is_setting ? GUARD_SHARED : guard.kind;
-    guard.strength = 1;
-    if (rule->otherwise == EXIST || guard.subject == GATE_IDENTITY)
+    if (rule->otherwise != IGNORE && !is_one_of("none empty", rated.value))
+        record_other_value(rule, rated.value, guard, shape);
+    return rule->otherwise != IGNORE;
+}
+
+/* No server may lose a key of its identity. One outside the containers may serve them all. */
+static void count_identity(const struct outline_walk *walk, const struct occurrence *key,
+                           struct guard guard, struct cluster_shape *shape)
+{
+    enum { ALL_SERVERS = 1000 };
+    guard.strength =
+        scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_PROGRAM) ? 1 : ALL_SERVERS;
+    if (!is_one_of("none empty", value_of(key)))
         shape_add_guard(shape, guard);
-    guard.id += guard_hash(rated.value);
-    guard.kind = rule->otherwise == REPLACE ? GUARD_NAME : guard.kind;
-    if (rule->otherwise != EXIST && rule->otherwise != AVOID)
-        shape_add_guard(shape, guard);
-    guard.id = ~guard.id;
-    guard.strength = -(rule->otherwise == FIX || rule->otherwise == AVOID);
-    shape_add_guard(shape, guard);
 }
 
 /* Returns true if the key is simulated or compared as a fact of the cluster. */
@@ -334,24 +382,36 @@ static bool is_read_as_fact(const struct outline_walk *walk, const struct cluste
     return false;
 }
 
+static bool is_scope_of_servers(const struct outline_walk *walk, uint32_t index, bool is_of_pods)
+{
+    if (scopes_find_enclosing(&walk->scopes, index, SCOPE_TOPIC) ||
+        is_one_of("configMap secret", entry_text(walk->scopes.items[index].entry, "type")) ||
+        find_section(walk, index, "preferredDuringSchedulingIgnoredDuringExecution"))
+        return false;
+    return is_of_pods ? describes_pods(walk, index) : describes_servers(walk, index);
+}
+
 static bool is_key_of_subject(const struct outline_walk *walk, const struct occurrence *key,
-                              const struct key_rule *rule)
+                              const struct key_rule *rule, struct map *owners)
 {
     const struct config_scope *scope = &walk->scopes.items[key->scope];
     if (rule->kind == GUARD_SIZE && scope->kind == SCOPE_COMMAND &&
         scope->name_kind >= NAME_OF_TOOL)
         return false; /* The system's own tools give the replicas of a Raft group. */
+    if (has_word(key->word, "acks") && strtoll(value_of(key), NULL, 10) > 1)
+        return false; /* a limit, such as MAX_PENDING_ACKS */
     if (rule->of_clients)
         return scope->kind != SCOPE_PROSE && !scopes_is_switched_off(&walk->scopes, key->scope);
-    if (scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_TOPIC) ||
-        is_companion_tool_name(walk->program, key->word) ||
-        (rule->subject < GATE_IDENTITY && has_word(key->word, OTHER_PARTS)) ||
-        is_one_of("configMap secret", entry_text(scope->entry, "type")) ||
-        is_within(walk, key->scope, "preferredDuringSchedulingIgnoredDuringExecution"))
+    if (is_companion_tool_name(walk->program, key->word) ||
+        (!is_setting(rule->subject) && has_word(key->word, OTHER_PARTS)) ||
+        (rule->subject == GATE_IDENTITY && key->items && key->items->key))
         return false;
-    bool is_of_pods = rule->subject > GATE_MEMBERS && rule->subject < GATE_IDENTITY &&
+    bool is_of_pods = rule->subject != GATE_MEMBERS && !is_setting(rule->subject) &&
                       !key->in_own_file && key->form == FORM_KEY;
-    return is_of_pods ? describes_pods(walk, key->scope) : describes_servers(walk, key->scope);
+    if (!map_find(owners, key->scope + 1, is_of_pods))
+        map_put(owners, key->scope + 1, is_of_pods,
+                is_scope_of_servers(walk, key->scope, is_of_pods));
+    return *map_find(owners, key->scope + 1, is_of_pods);
 }
 
 bool has_subject(const char *key)
@@ -363,51 +423,74 @@ bool has_subject(const char *key)
     return false;
 }
 
+static struct rated_key key_to_rate(const struct outline_walk *walk, const struct occurrence *key,
+                                    uint32_t servers)
+{
+    uint32_t required =
+        find_section(walk, key->scope, "requiredDuringSchedulingIgnoredDuringExecution");
+    return (struct rated_key){
+        .key = key,
+        .section = walk->scopes.items[key->scope].entry,
+        .node_terms =
+            required ? first_in(walk->scopes.items[required].entry, "nodeSelectorTerms") : NULL,
+        .value = value_of(key),
+        .servers = servers ? servers : 3};
+}
+
 static void record_key(const struct outline_walk *walk, const struct occurrence *key,
-                       struct cluster_shape *shape)
+                       struct map *owners, struct cluster_shape *shape)
 {
     bool is_inventory = walk->program && is_one_of(walk->program->words, key->word) && key->items;
     const char *nested = JOIN(".", key_of_scope(&walk->scopes.items[key->scope]), key->word);
     for (const struct key_rule *rule = rules; rule < rules + countof(rules); rule++) {
         const char *name = find_name(rule->names, key->word, rule->within != NULL);
-        if (!name && !rule->rate && !strchr(rule->names, '~'))
-            name = find_name(rule->names, nested, true);
-        name = is_inventory && rule->rate == rate_count ? key->word : name;
-        if (!name || (rule->within && !is_within(walk, key->scope, rule->within)) ||
-            !is_key_of_subject(walk, key, rule) || is_read_as_fact(walk, shape, key))
-            continue;
         /* The rest of a word inside another value may be part of a secret. */
-        const char *word = key->in_value || key->may_be_value ? name : key->word;
-        struct guard guard = guard_in_scope(walk, key->scope, rule->subject, word);
-        guard.id *= rule->kind == GUARD_SHARED || rule->rate == rate_role ? 0 : 31;
-        guard.id += (uint32_t)name_hash(rule->rate ? key->word : name);
-        uint32_t servers = shape_servers(shape)->value;
-        struct rated_key rated = {.key = key,
-                                  .section = walk->scopes.items[key->scope].entry,
-                                  .value = value_of(key),
-                                  .servers = servers ? servers : 3};
-        apply_rule(rule, rated, guard, shape);
-        if (rule->rate || rule->otherwise != IGNORE)
+        const char *shown = key->in_value || key->may_be_value ? name : key->word;
+        if (!name && !rule->rate && !strchr(rule->names, '~'))
+            shown = name = find_name(rule->names, nested, true);
+        name = is_inventory && rule->rate == rate_count ? key->word : name;
+        uint32_t within = name && rule->within ? find_section(walk, key->scope, rule->within) : 0;
+        if (!name || (rule->within && !within) || !is_key_of_subject(walk, key, rule, owners) ||
+            is_read_as_fact(walk, shape, key))
+            continue;
+        shown = JOIN(".", within ? key_of_scope(&walk->scopes.items[within]) : NULL, shown);
+        struct guard guard = guard_in_scope(walk, key->scope, rule->subject, shown);
+        bool may_move = rule->kind == GUARD_SHARED || rule->rate == rate_role;
+        guard.id =
+            (may_move ? 0 : guard.id * 31) + (uint32_t)name_hash(rule->rate ? key->word : name);
+        guard.family = guard.id;
+        guard.kind = rule->kind;
+        if (rule->subject == GATE_IDENTITY)
+            count_identity(walk, key, guard, shape);
+        if (apply_rule(rule, key_to_rate(walk, key, shape_servers(shape)->value), guard, shape))
             return;
     }
 }
 
 void record_guards(const struct outline_walk *walk, const struct occurrence *key,
-                   struct cluster_shape *shape)
+                   struct map *owners, struct cluster_shape *shape)
 {
-    record_key(walk, key, shape);
-    /* RabbitMQ's advanced configuration is a list of Erlang's terms, such as {key, value}. */
+    record_key(walk, key, owners, shape);
+    /* A value may hold further keys: Erlang's {key, value}, or the options of MongoDB's URL. */
     char name[64], value[64];
-    for (const char *at = key->value && *key->value == '[' ? key->value : ""; *at; at++)
-        if (*at == '{' && sscanf(str("%.200s", at), "{ %63[a-z_] , %63[a-z_0-9]", name, value) == 2)
-            record_key(walk,
-                       &(struct occurrence){.form = FORM_PAIR,
-                                            .word = name,
-                                            .value = value,
-                                            .line = key->line,
-                                            .scope = key->scope,
-                                            .in_value = true},
-                       shape);
+    struct occurrence inner = {.form = FORM_PAIR,
+                               .value = value,
+                               .line = key->line,
+                               .scope = key->scope,
+                               .in_value = true};
+    const char *at = key->value ? key->value : "";
+    bool is_url = strstr(at, "mongodb://") || strstr(at, "mongodb+srv://");
+    if (!is_url && *at != '[')
+        return;
+    for (; (at = strpbrk(at, is_url ? "?&" : "{")); at++) {
+        const char *rest = str("%.200s", at + 1);
+        int found = is_url ? sscanf(rest, "%63[a-z]=%63[^&\"' }]", name, value)
+                           : sscanf(rest, " %63[a-z_] , %63[a-z_0-9]", name, value);
+        if (found != 2 || (is_url && !is_one_of("w journal", name)))
+            continue;
+        inner.word = is_one_of("w", name) ? "writeConcern" : name;
+        record_key(walk, &inner, owners, shape);
+    }
 }
 
 void record_member_lists(const struct outline_walk *walk, struct cluster_shape *shape)

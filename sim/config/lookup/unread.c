@@ -199,10 +199,38 @@ static void record_replaced_values(const struct outline_walk *walk, struct clust
     }
 }
 
+/* ---- what a HelmRelease does beside its values ---- */
+
+static void record_release_inputs(const struct outline_walk *walk, const struct entry *spec,
+                                  struct cluster_shape *shape)
+{
+    for (const struct entry *item = first_in(spec, "valuesFrom"); item; item = item->next) {
+        const char *name = entry_text(item, "name"), *target = entry_text(item, "targetPath");
+        if (!target || can_change_verdict(walk, shape, strrchr(str(".%s", target), '.') + 1))
+            record_fixed_value(shape, (struct guard){GATE_MEMBERS, .path = "valuesFrom"},
+                               JOIN(" ", name, entry_text(item, "valuesKey"), target));
+    }
+    for (const struct entry *step = first_in(spec, "postRenderers"); step; step = step->next)
+        for (const struct entry *item = first_in(entry_member(step, "kustomize"), "patches"); item;
+             item = item->next) {
+            const char *kind = entry_text(entry_member(item, "target"), "kind");
+            const char *patch = entry_text(item, "patch");
+            if (patch && !is_one_of("Deployment Ingress Job Service ServiceMonitor", kind) &&
+                !is_inert_patch(walk->outline, patch))
+                record_fixed_value(shape, (struct guard){GATE_MEMBERS, .path = "postRenderers"},
+                                   patch);
+        }
+}
+
 void record_unread_inputs(const struct outline_walk *walk, const struct server_count *servers,
                           struct cluster_shape *shape)
 {
     record_replaced_values(walk, shape);
+    for (uint32_t i = 0; i < walk->scopes.count; i++) {
+        const struct entry *object = walk->scopes.items[i].entry;
+        if (is_one_of("HelmRelease", entry_text(object, "kind")) && describes_pods(walk, i))
+            record_release_inputs(walk, entry_member(object, "spec"), shape);
+    }
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
         if (group->container)

@@ -192,7 +192,7 @@ void record_unsimulated_settings(const struct resolver *resolver)
 {
     struct lookup *lookup = resolver->lookup;
     const struct outline_walk *walk = resolver->walk;
-    struct map seen = {0};
+    struct map seen = {0}, owners = {0};
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *occurrence = &walk->occurrences[i];
         if (is_source_of_shape(&lookup->shape, occurrence) ||
@@ -200,7 +200,7 @@ void record_unsimulated_settings(const struct resolver *resolver)
             continue;
         struct str_scope strings = str_scope_begin();
         if (lookup->records_guards)
-            record_guards(walk, occurrence, &lookup->shape);
+            record_guards(walk, occurrence, &owners, &lookup->shape);
         uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
         if (value && !occurrence->in_value && !is_source_of_version(&lookup->images, occurrence) &&
             !is_identity_or_topic_size(&walk->scopes, occurrence))
@@ -217,6 +217,7 @@ void record_unsimulated_settings(const struct resolver *resolver)
         }
     }
     map_close(&seen);
+    map_close(&owners);
     for (uint32_t i = 0; i < lookup->shape.topic_count; i++) {
         const struct shape_count *replicas = &lookup->shape.topics[i].replicas;
         shape_add_guard(&lookup->shape,
