@@ -194,8 +194,8 @@ struct other_key {
     uint64_t hash;
 };
 
-/* What the gate cares about. The subjects before GATE_IDENTITY describe a deployment, in which
- * it matters where a key stands. The others are settings, which may move. */
+/* What the gate cares about. The first four are parts of a deployment, and the others are a
+ * server's or a client's settings. */
 enum gate_subject {
     GATE_MEMBERS,
     GATE_PLACEMENT,
@@ -213,7 +213,7 @@ enum guard_kind {
     GUARD_SHARED, /* counts once, so that servers may share it */
     GUARD_NAME,   /* may come or go, but must not give way to another of its family */
     GUARD_SIZE,   /* matters only if the number of servers was not read */
-    GUARD_COUNT   /* likewise, and only if it falls below the simulated number */
+    GUARD_COUNT   /* a size that matters only if it falls below the simulated number */
 };
 
 /* A key of a subject that is not simulated. A protection has a positive strength, a hazard a
