@@ -207,3 +207,19 @@ edits <<'ROWS'
 +voters|a single config server|s/configsvrReplSet: {/&size: 1/
 -|a single router|s/mongos: {/&size: 1/
 ROWS
+
+begin consul yaml 'kind: StatefulSet' 'metadata: {name: consul}' 'spec:' ' replicas: 3' ' volumeClaimTemplates: [{metadata: {name: data}}]' \
+    ' template: {spec: {containers: [{name: consul, image: consul, args: [agent, -server, -data-dir=/srv],' \
+    '  volumeMounts: [{name: data, mountPath: /srv}]}]}}'
+edits <<'ROWS'
+-|a hook that runs the server's program beside arguments that begin with its verb|s/image: consul,/& lifecycle: {preStop: {exec: {command: [consul, leave]}}},/
+-|a data directory that moves with its mount|s/srv/opt/
+ROWS
+
+begin 'cockroachdb --nodes 3' yaml 'kind: StatefulSet' 'metadata: {name: db}' 'spec:' ' replicas: 3' ' volumeClaimTemplates: [{metadata: {name: data}}]' \
+    ' template: {spec: {containers: [{name: db, image: cockroachdb/cockroach, command: [cockroach, start, --insecure],' \
+    '  volumeMounts: [{name: data, mountPath: /srv}]}]}}'
+edits <<'ROWS'
++acks|a store in memory|s/--insecure/--store=type=mem/
+data-volume|a mount that moves without a known data directory|s/srv/opt/
+ROWS

@@ -411,6 +411,10 @@ static bool read_disks(const struct outline_walk *walk, const struct server_grou
     record_volume(shape, source, is_template ? group->object : NULL);
     if (!group->object)
         read_volume_definition(walk, source, shape);
+    if (!directory.value) /* The server may not follow a mount that moves. */
+        record_name(shape, str("mount of %.*s", (int)source_size(source), source),
+                    group->object ? entry_text(mount.item, "mountPath") : NULL,
+                    "the path of a data volume");
     if (directory.value || !directory.word)
         read_place_on_volume(group, &mount, source, users, shape);
     /* Without the directory, it remains an assumption that the data is on this volume. */

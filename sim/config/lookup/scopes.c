@@ -142,6 +142,15 @@ static const struct config_scope *find_non_server(const struct config_scopes *sc
     return scope && scope->server == NO_SERVER ? scope : NULL;
 }
 
+/* The system's image supplies the program, so a container's arguments may begin with its verb. */
+static bool is_our_subcommand(const struct config_scopes *scopes, const struct config_scope *scope)
+{
+    const struct config_scope *container =
+        scopes_find_enclosing(scopes, scope->parent, SCOPE_PROGRAM);
+    return scope->kind == SCOPE_COMMAND && is_one_of("agent server start", scope->name) &&
+           container && container->has_our_image;
+}
+
 const struct config_scope *scopes_find_other_software(const struct config_scopes *scopes,
                                                       uint32_t index, bool prefixed)
 {
@@ -152,7 +161,8 @@ const struct config_scope *scopes_find_other_software(const struct config_scopes
     for (const struct config_scope *scope = &scopes->items[index]; scope && !is_our_program(scope);
          scope = parent_of(scopes, scope)) {
         if (scope->kind == SCOPE_PROSE ||
-            (is_program_or_command(scope) && is_other_program(scopes, scope)))
+            (is_program_or_command(scope) && is_other_program(scopes, scope) &&
+             !is_our_subcommand(scopes, scope)))
             return scope;
         if (scope->kind == SCOPE_TOPIC)
             break;

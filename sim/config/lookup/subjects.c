@@ -250,6 +250,11 @@ static int32_t rate_data_mounts(struct rated_key *rated)
     return rated->variant != NULL;
 }
 
+static int32_t rate_store(struct rated_key *rated)
+{
+    return -has_word(rated->value, "mem");
+}
+
 static int32_t rate_empty_volume(struct rated_key *rated)
 {
     return -has_word(entry_text(rated->section, "name"), "data datadir");
