@@ -2,6 +2,7 @@
  * reports/methods.md. */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/cli/cluster_flags.h"
 #include "sim/study/baseline/baseline.h"
@@ -13,6 +14,7 @@
 struct made_side {
     struct cluster_flags flags;
     unsigned timeout_ms; /* etcd's --election-timeout, or 0 */
+    bool has_file;       /* --settings names a file that gives no size */
 };
 
 struct made_change {
@@ -31,7 +33,10 @@ struct made_change {
     {                                                                                              \
         .flags.nodes = (count)                                                                     \
     }
-#define ASSUMED VOTERS(0)
+#define UNSIZED                                                                                    \
+    {                                                                                              \
+        .has_file = true                                                                           \
+    }
 #define TIMEOUT(ms)                                                                                \
     {                                                                                              \
         .flags.nodes = 3, .timeout_ms = (ms)                                                       \
@@ -84,11 +89,11 @@ static const struct made_change changes[] = {
      "voters fail together: In 2 of 2 runs", FAILS},
     {ETCD, "together", TWO_OF_THREE_TOGETHER, TWO_OF_THREE_TOGETHER, NULL, false, 0, JUDGED_WARN,
      "weakness", "B still fails under 1 fault.", PASSES},
-    /* A has an assumed size. */
-    {ETCD, "crash", ASSUMED, VOTERS(3), NULL, false, 0, JUDGED_WARN, "same",
-     "so B may have shrunk the cluster", PASSES},
-    {ETCD, "crash", ASSUMED, VOTERS(3), NULL, true, 6, JUDGED_UNDECIDED, "same",
-     "so B may have shrunk the cluster", IN_DOUBT},
+    /* A's file does not give its size. */
+    {ETCD, "crash", UNSIZED, VOTERS(3), NULL, false, 0, JUDGED_WARN, "same",
+     "the number of voters (--nodes), so B may be weaker", PASSES},
+    {ETCD, "crash", UNSIZED, VOTERS(3), NULL, true, 6, JUDGED_UNDECIDED, "same",
+     "the number of voters (--nodes), so B may be weaker", IN_DOUBT},
     /* It alters a setting that no run exercised, or that a flag hides. */
     {ETCD, "crash", TIMEOUT(1000), TIMEOUT(2000), "cluster.raft.election_ticks=15", false, 6,
      JUDGED_UNDECIDED, "same",
@@ -97,6 +102,16 @@ static const struct made_change changes[] = {
      "election", IN_DOUBT},
 };
 /* clang-format on */
+
+static const char *write_unsized_file(const char *folder)
+{
+    const char *path = str("%s/etcd.yaml", folder);
+    FILE *out = fopen(path, "w");
+    ck_assert_ptr_nonnull(out);
+    fputs("election-timeout: 1000\n", out);
+    fclose(out);
+    return path;
+}
 
 static void resolve_side(struct resolved_cluster *cluster, const char *preset,
                          const struct made_side *side, const struct settings *settings)
@@ -107,9 +122,13 @@ static void resolve_side(struct resolved_cluster *cluster, const char *preset,
     int count = side->timeout_ms ? 2 : 1;
     snprintf(flag, sizeof flag, "--election-timeout=%u", side->timeout_ms);
     flags.preset = preset_find(preset);
+    char folder[] = "/tmp/raftsim-compare-XXXXXX";
+    const char *file = side->has_file && mkdtemp(folder) ? write_unsized_file(folder) : NULL;
     ck_assert_msg(cluster_flags_extract_system_flags(&flags, &count, arguments, &error) &&
-                      cluster_resolve_from_flags(cluster, &flags, NULL, settings, &error),
+                      cluster_resolve_from_flags(cluster, &flags, file, settings, &error),
                   "%s", error.text);
+    if (file)
+        ck_assert(unlink(file) == 0 && rmdir(folder) == 0);
 }
 
 static const char *junit_head_of(const struct fault_comparison *all)
