@@ -97,8 +97,8 @@ static const char *describe_unknown(const struct shape_count *count, const char 
 }
 
 /* Gives each topic that has no replication factor, except the offsets topic, the one of its
- * declaration or else the brokers' default, capped at what is possible. Records a value that the
- * scenario overrides. Returns a clause on the first topic whose factor is unknown, or "". */
+ * declaration or else the brokers' default, capped at what is possible. Records if the scenario
+ * overrides that default. Returns a clause on the first topic whose factor is unknown, or "". */
 static const char *add_replication_factors(struct json *json, struct json_mark mark,
                                            uint32_t brokers, struct cluster_shape *shape)
 {
@@ -122,12 +122,9 @@ static const char *add_replication_factors(struct json *json, struct json_mark m
         if (!*unknown)
             unknown = describe_unknown(&factor, str("the replicas of %s", str_escaped(name)),
                                        "its \"replication_factor\"");
-        uint32_t simulated =
-            read_count(topic, "replication_factor", (uint32_t)min_u64(brokers, DEFAULT_FACTOR));
         if (!declared || !declared->replicas.state)
-            mark_if_overridden(usual, simulated);
-        else if (simulated != factor.value)
-            shape_add_overridden(shape, str("topic %s", name), describe_topic_sizes(declared), 0);
+            mark_if_overridden(usual, read_count(topic, "replication_factor",
+                                                 (uint32_t)min_u64(brokers, DEFAULT_FACTOR)));
     }
     if (!topics)
         mark_if_overridden(usual, 0);

@@ -19,6 +19,9 @@ printf '%s\n' process.roles=broker log.dirs=/data default.replication.factor=2 o
 expect "  also below three" 0 "$program" new --preset kraft --settings two.properties
 holds "  which new writes" json_has '.cluster.nodes == ["b1", "b2", "c1", "c2", "c3"]'
 holds "  and it names its assumptions" has_row "controllers 3? unknown: add --nodes"
+echo KAFKA_DEFAULT_REPLICATION_FACTOR=1 >one.env
+expect "  but the offsets topic still needs its usual three" 0 "$program" new --preset kraft --settings one.env
+holds "  as the table says" has_row "brokers 3 assumed"
 
 echo KAFKA_BROKER_SESSION_TIMEOUT_MS=9000 >kafka.env
 expect "unknown controllers and replicas leave a test undecided" 6 test_crash kraft --settings kafka.env --format json
@@ -26,6 +29,13 @@ holds "  and JSON has the flags to add" json_has '[.cluster[].needs // empty] ==
 expect "  one flag is not enough" 6 test_crash kraft --settings kafka.env --nodes 3
 expect "  both are" 0 test_crash kraft --settings kafka.env --nodes 3 --replicas 3
 expect "a row may still fail" 1 test_crash kraft --settings kafka.env --replicas 1
+echo 'election-timeout: 1000' >timers.yaml
+expect "designs of an unknown size are undecided" 6 "$program" compare --preset etcd --only crash --runs 1 \
+    --preset kubeadm --settings timers.yaml
+printf '%s\n' 'jetstream {store_dir: /data}' 'cluster {name: a, routes: ["nats://a:6222", "nats://b:6222", "nats://c:6222"]}' >nats.conf
+plan servers '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "nats", "settings": "nats.conf"}}}'
+expect "a scenario's servers do not give the size of a stream" 6 "$program" run servers.json
+expect "  but the system's key does" 0 "$program" run servers.json --set num_replicas=3
 
 mkdir app && cp server.properties app && echo 'theme: dark' >app/site.yaml
 expect "a folder" 0 "$program" new --preset kraft --settings app
@@ -62,6 +72,9 @@ expect "new writes that topic" 0 "$program" new --preset kraft --settings app
 holds "  with its replicas" json_has '.topics[0] | .name == "orders" and .replication_factor == 1'
 expect "a standard fault on the brokers' defaults" 0 "$program" new --preset kraft --settings app --fault crash
 holds "  does not use its name" json_has '.topics[0] | .name == "other-orders" and .replication_factor == 3'
+sed 's/replicas: 1/replicas: 3/' app/topic.yaml | sed 's/name: orders}, spec: {/name: again}, spec: {topicName: orders, /' >app/again.yaml
+expect "of two declarations, the one with fewer replicas counts" 1 "$program" run lost.json
+rm app/again.yaml
 declare_topic logs 1
 expect "another topic's declaration changes nothing" 0 "$program" run lost.json
 declare_topic orders "\"\$RF\""
@@ -91,6 +104,8 @@ write_app 'environment: {SPRING_KAFKA_PRODUCER_ACKS: all}'
 expect "acks=all is what raftsim assumes" 0 test_crash kraft --settings app
 write_app 'environment: {MAX_PENDING_ACKS: 1000}'
 expect "a number of acknowledgements is no such setting" 0 test_crash kraft --settings app
+echo 'bridge: {enabled: false, producer: {acks: 0}}' >values.yaml
+expect "nor does a disabled section" 0 test_crash kraft --settings server.properties --settings values.yaml
 write_app 'command: kafka-producer-perf-test.sh --topic t --producer-props acks=1'
 expect "a benchmark sets no acks" 0 test_crash kraft --settings app
 rm app/compose.yaml

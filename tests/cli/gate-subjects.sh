@@ -223,3 +223,6 @@ edits <<'ROWS'
 +acks|a store in memory|s/--insecure/--store=type=mem/
 data-volume|a mount that moves without a known data directory|s/srv/opt/
 ROWS
+edits <<'ROWS'
++disruptions|an update of two servers at once|s/^ replicas: 3/&\n updateStrategy: {rollingUpdate: {maxUnavailable: 2}}/
+ROWS
