@@ -133,10 +133,13 @@ fi
 # Commits every file and prints the commit's hash.
 commit_all() { git add . && git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change && git rev-parse HEAD; }
 git init -q ../origin && cd ../origin && mkdir deploy || exit 1
+# Prints the settings of three etcd members. Arguments: election timeout.
+three_members() { printf '%s\n' 'initial-cluster: a=http://a:2380,b=http://b:2380,c=http://c:2380' "election-timeout: $1"; }
 empty=$(commit_all)
-echo 'election-timeout: 1000' >deploy/etcd.yaml
+three_members 1000 >deploy/etcd.yaml
 base=$(commit_all)
-echo 'election-timeout: 2000' >deploy/etcd.yaml
+three_members 2000 >deploy/etcd.yaml
+echo 'election-timeout: 2000' >deploy/unsized.yaml
 commit_all >/dev/null
 git clone -q --depth 1 "file://$PWD" ../clone && cd ../clone && ln -s ../action . || exit 1
 guide_yaml_block 2 >../steps.yml
@@ -154,15 +157,17 @@ holds "  and says why nothing was compared" not_compared "no base commit"
 BASE_SHA=$empty expect "a new file is tested" 0 run_workflow ../steps.yml pull_request
 holds "  and the summary says that it is new" not_compared "deploy/etcd.yaml is new"
 BASE_SHA=missing expect "a base that cannot be fetched is an error" 2 run_workflow ../steps.yml pull_request
+expect "a file without a size is undecided alone" 6 run_action "preset: etcd-3.6, settings: deploy/unsized.yaml"
+expect "  until the flags give it" 0 run_action "preset: etcd-3.6, settings: deploy/unsized.yaml, flags: --nodes 3"
 expect "flags reach the test, and a tolerance does not" 1 run_action \
-    "preset: etcd-3.6, settings: deploy/etcd.yaml, tolerance: 5%, flags: --nodes=2"
+    "preset: etcd-3.6, settings: deploy/unsized.yaml, tolerance: 5%, flags: --nodes=2"
 export RAFTSIM_PRESET=etcd-3.6 RAFTSIM_SETTINGS=deploy/etcd.yaml
 expect "the job for GitLab tests the file" 0 run_gitlab_job
 RAFTSIM_BASE=$base expect "  and compares it in a merge request" 1 run_gitlab_job
 
 git config user.name test && git config user.email test@example.org
-echo 'election-timeout: 1000' >deploy/fast.yaml && cp deploy/etcd.yaml deploy/slow.yaml
-echo 'election-timeout: 1' >deploy/repaired.yaml && ln -sf fast.yaml deploy/etcd.yaml
+three_members 1000 >deploy/fast.yaml && cp deploy/etcd.yaml deploy/slow.yaml
+three_members 1 >deploy/repaired.yaml && ln -sf fast.yaml deploy/etcd.yaml
 git add deploy && git commit -qm links
 ln -sf slow.yaml deploy/etcd.yaml && cp deploy/fast.yaml deploy/repaired.yaml
 RAFTSIM_BASE=HEAD expect "a link that leads to another file than in the base is compared with that one" 1 run_gitlab_job
@@ -184,13 +189,13 @@ write_timeout 1000 deploy/etcd.yaml
 seq -f '# comment %g' 20 | cat deploy/etcd.yaml - >long.yaml
 echo 'colour: blue' >unrelated.yaml
 commit_all >/dev/null
-flags=(--set disk.fsync=20ms --tolerance=5% --both network.loss=0%)
+flags=(--nodes 3 --set disk.fsync=20ms --tolerance=5% --both network.loss=0%)
 expect "a pull request takes the flags of both test and compare" 0 check deploy/etcd.yaml "${flags[@]}"
 BASE='' expect "a test alone takes the same flags" 0 check deploy/etcd.yaml "${flags[@]}"
 echo 'force-new-cluster: true' >>deploy/etcd.yaml
 expect "a change to a dangerous setting is undecided" 6 check deploy/etcd.yaml
 expect "  unless --accept-change names it" 0 check deploy/etcd.yaml --accept-change force-new-cluster
-BASE='' expect "a test alone ignores --accept-change" 0 check deploy/etcd.yaml --accept-change force-new-cluster
+BASE='' expect "a test alone ignores --accept-change" 0 check deploy/etcd.yaml --nodes 3 --accept-change force-new-cluster
 undo_changes
 expect "an unknown flag is an error" 2 check deploy/etcd.yaml --no-such-flag
 holds "  and the summary names it" not_compared --no-such-flag
@@ -214,7 +219,7 @@ expect "a renamed file is compared, whatever its name" 1 check "$odd"
 holds "  and the log gives its old name" complained 'was long.yaml'
 undo_changes
 git rm -q unrelated.yaml && write_timeout 2000 new.yaml && git add new.yaml
-expect "a new file is not compared with an unrelated deleted one" 0 check new.yaml
+expect "a new file is not compared with an unrelated deleted one" 0 check new.yaml --nodes 3
 git rm -q deploy/etcd.yaml
 expect "a rename is followed even if every line changes" 1 check new.yaml
 git rm -q long.yaml

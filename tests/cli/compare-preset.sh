@@ -1,18 +1,20 @@
 # Tests the output formats and errors of `compare --preset`, and how it treats settings that are not simulated.
 . tests/cli/lib/deployments.sh
-write_etcd_settings three 3
-write_etcd_settings one 1
-write_etcd_settings logs 3 '# a comment' 'log-level: debug'
-sed -i 's/2380/12380/g' logs.yaml
+write_etcd_settings three 3 'advertise-client-urls: http://m1:2379'
+write_etcd_settings one 1 'advertise-client-urls: http://m1:2379'
+write_etcd_settings logs 3 '# a comment' 'log-level: debug' 'advertise-client-urls: http://m1:12379'
+sed 's/2380/12380/g' three.yaml >peers.yaml
 once=(--runs 1 --jobs 1 --only crash)
 
-expect "comments, log levels and addresses pass" 0 compare_etcd_settings three logs --runs 2
+expect "comments, log levels and the addresses for clients pass" 0 compare_etcd_settings three logs --runs 2
 tells "  and the changed key is counted" "1 unknown key"
+expect "other addresses in the member list are undecided" 6 compare_etcd_settings three peers "${once[@]}"
+holds "  until they are accepted" judged UNDECIDED "--accept-change identity"
 expect "one voter in place of three fails" 1 compare_etcd_settings three one --runs 12 --summary comment.md
 tells "  with the reason and the change" "FAIL leader crashes:" "voters: 3 → 1"
 holds "  in 80 columns" fits
 # A printed command counts as one line, because the length of the program's path decides where it wraps.
-holds "  on one screen" test "$(grep -cv '\\$' out)" -le 42
+holds "  on one screen" test "$(grep -cv '\\$' out)" -le 45
 holds "  and as Markdown" grep -q '^| leader crashes | FAIL' comment.md
 expect "the JSON has the same verdict" 1 compare_etcd_settings three one --runs 12 --format json --only "$(few_or_all crash,zone '*')"
 holds "  and a row per fault" assert_comparison_json "d['verdict'] == rows['crash']['result'] == 'worse' and rows['zone']['why_not']"
@@ -56,7 +58,7 @@ compare_on_scenario() { "$program" compare mine.json --settings "$1.yaml" --sett
 expect "a scenario's size does not hide a change of the members" 6 compare_on_scenario three one
 holds "  which is named" judged UNDECIDED "initial-cluster"
 expect "irrelevant differences pass with a scenario too" 0 compare_on_scenario three logs
-tells "  and are counted" "changed, but not simulated: 1 unknown key"
+tells "  and are counted" "changed, but not simulated: advertise-client-urls and 1 unknown key"
 expect "  also as JSON" 0 compare_on_scenario three logs --format json
 holds "  in the same field" jq -e '.other_changes | contains("1 unknown key")' out
 expect "--nodes does not hide it either" 6 compare_etcd_settings three one "${once[@]}" --nodes 3
@@ -96,7 +98,10 @@ echo 'services: {k: {image: kafka, environment: {KAFKA_PROCESS_ROLES: "broker,co
     KAFKA_CONTROLLER_QUORUM_VOTERS: "1@k:1", KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1}}}' >broker.yaml
 sized=("$program" compare --preset kraft --settings unsized.properties --settings broker.yaml "${once[@]}")
 expect "Kafka's assumed sizes leave a failure undecided too" 6 "${sized[@]}"
-tells "  and their flags are named" "(--nodes)" "(--replicas)"
+tells "  and the flag is named" "(--nodes)"
+echo broker.session.timeout.ms=9000 >fragment.properties
+"$program" compare --preset kraft --settings fragment.properties --settings broker.yaml "${once[@]}" >out
+tells "  as is that of the replicas, if A is not a broker's whole file" "(--nodes)" "(--replicas)"
 expect "  and can confirm one broker" 0 "${sized[@]}" --strict --nodes 1 --brokers 1 --replicas 1
 
 # ---- invalid arguments ----

@@ -18,7 +18,7 @@ json_satisfies() { jq -e "$1" "${2:-out}"; }
 expect "three voters survive the standard faults" 0 test_etcd --settings three.yaml
 tells "  and the answer says what was read and assumed" "voters 3 read: initial-cluster, line 2" "Assumed zones: none"
 holds "  in 80 columns" fits
-holds "  on one screen" test "$(wc -l <out)" -le 35
+holds "  on one screen" test "$(wc -l <out)" -le 40
 holds "  with the reason why failed requests can pass" says "The client keeps asking a faulty node, so some requests fail"
 objective=$(test_etcd --settings three.yaml -v | grep -o "client.wait_ms<=[0-9a-z]*")
 expect "  and the objective that it suggests is met" 0 test_etcd --settings three.yaml --objective "$objective"
