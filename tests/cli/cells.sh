@@ -14,3 +14,7 @@ assert worst is not failed[0]
 print(worst["seed"])')
 holds "a row that fails its checks opens the failed run with the longest outage" test -s "$folder/loss/runs/side-A-seed$worst.html"
 holds "a chart of one cause says so" grep -q "It counts only failovers with the cause" "$folder/loss/index.html"
+
+"$program" sweep scenarios/leader-crash.json --runs 2 --store "$folder/part.db" >/dev/null 2>&1
+"$program" merge "$folder/part.db" --store "$folder/joined.db" --junit "$folder/none/j.xml" >/dev/null 2>&1
+holds "merge checks its outputs before it joins anything" test $? -ne 0 -a ! -e "$folder/joined.db"

@@ -23,7 +23,7 @@ build_library old ''
 cp "$folder/libold.so" "$folder/libnew.so"
 expect "a baseline of a library is saved" 0 "$program" baseline save "$folder/own.json" --backend "$folder/libnew.so"
 holds "  with its figures" jq -e '.stability.pause_ms.value > 750' "$folder/own.baseline"
-test_own() { "$program" test "$folder/own.json" --backend "$folder/libnew.so"; }
+test_own() { "$program" test "$folder/own.json" --backend "$folder/libnew.so" "$@"; }
 
 is_stopped() # edit, words, sed script
 {
@@ -40,6 +40,42 @@ is_stopped "a narrow range of timeouts" "won in the first term" 's/start.electio
 is_stopped "a hasty check of the quorum" "longest pause" 's/limit_ns = node->start.election_max_ns/& \/ 6/'
 is_stopped "a quarter of the timeouts" "longest pause" 's/(start.election_m.._ns)(,|\);)$/\1 \/ 4\2/'
 
+cp "$folder/libnew.so" "$folder/libquarter.so"
+expect "a slightly shorter timer does not excuse what the code loses" 1 test_own --set cluster.raft.election_ticks=9
+tells "  and the pause is the reason" "less stable" "longest pause"
+expect "nor does a faster failover" 1 "$program" compare "$folder/own.json" --strict --runs 2 \
+    --backend "$folder/libold.so" --with-backend "$folder/libnew.so" --summary "$folder/summary.md"
+holds "  and the summary has a row for the pause" grep -q '^| longest pause survived | .* | lower |' "$folder/summary.md"
+cp "$folder/own.baseline" "$folder/whole"
+jq '.stability.pause_ms = {value: null, runs: 0}' "$folder/whole" >"$folder/own.baseline"
+"$program" baseline check "$folder/own.json" --backend "$folder/libnew.so" >"$folder/out"
+holds "a baseline that lacks one figure does not pass that code" test $? -ne 0
+cp "$folder/whole" "$folder/own.baseline"
+expect "unchanged code may lose what its timers lose" 0 "$program" compare "$folder/own.json" --strict --runs 8 \
+    --backend "$folder/libold.so" --set cluster.raft.election_ticks=5 --accept-change timers
+
+# This library aborts only if a new leader finds no client's entry in its log.
+build_library idle '/^static void reset_timer.*\)$/,+1 s/^\{/&\n    if (node->state.role == RAFTSIM_LEADER \&\& node->state.term > 1 \&\& node->last == 2 \&\& node->log[1].term < node->log[2].term) abort();/'
+idle=(--backend "$folder/libidle.so")
+expect "a crash on the idle cluster fails the standard faults" 3 "$program" test --preset etcd "${few[@]}" "${idle[@]}" --junit "$folder/junit.xml"
+tells "  and names the run" "idle cluster's run with" "on seed" "abort"
+holds "  also in JUnit" grep -q '<failure.*idle cluster' "$folder/junit.xml"
+expect "  and fails compare --preset" 3 "$program" compare --preset etcd "${few[@]}" \
+    --backend "$folder/libold.so" --with-backend "$folder/libidle.so" --format csv
+holds "  whose CSV has a row for it" grep -q '^stability,failed,red,.*,FAIL,' "$folder/out"
+plan busy '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "clients": [{"propose": {"every": "100ms"}}],
+    "timeline": [{"at": "5s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..2"}}'
+expect "  and compare --strict" 3 "$program" compare "$folder/busy.json" --strict --runs 2 \
+    --backend "$folder/libold.so" --with-backend "$folder/libidle.so"
+expect "  and its baseline is not saved" 3 "$program" baseline save "$folder/busy.json" "${idle[@]}"
+holds "  so there is none" test ! -e "$folder/busy.baseline"
+cp "$folder/libold.so" "$folder/libnew.so"
+"$program" baseline save "$folder/busy.json" --backend "$folder/libnew.so" >/dev/null
+cp "$folder/libidle.so" "$folder/libnew.so"
+expect "  and it fails against a baseline" 3 "$program" test "$folder/busy.json" --backend "$folder/libnew.so"
+tells "  for that reason" "idle cluster's run with"
+
+cp "$folder/libquarter.so" "$folder/libnew.so"
 jq 'del(.stability)' "$folder/own.baseline" >"$folder/older" && mv "$folder/older" "$folder/own.baseline"
 expect "a baseline without figures cannot pass changed code" 6 test_own
 tells "  and says why" "does not record the stability of your code"
@@ -61,8 +97,20 @@ expect "timers with room to spare pass" 0 ticks 8
 holds "  and the verdict has both pauses" says_like 'survives goes from [89].. ms to [67].. ms'
 expect "  unless --stall asks for more" 6 ticks 8 --stall 800ms --both invented_delays=true
 refused "--stall needs a gate" "--stall needs --strict" compare "$folder/crash.json" --set network.loss=1% --stall 1s
+refused "  and so does accepting timers" "--accept-change timers needs --strict" \
+    compare "$folder/crash.json" --set network.loss=1% --accept-change timers
+plan handover '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "clients": [{"propose": {"every": "200ms"}}],
+    "timeline": [{"at": "5s", "do": "stop", "node": "leader", "for": "3s"}]}'
+expect "rarer heartbeats pass" 0 "$program" compare "$folder/handover.json" --strict --runs 30 --set cluster.raft.heartbeat_ticks=8
+holds "  with a warning" judged WARN "survives goes from"
+expect "built-in code fails without pre-vote" 1 "$program" compare "$folder/busy.json" --strict --runs 20 \
+    --matrix cluster.raft.pre_vote=true,false --format json
+holds "  because of the cut, which is all that is measured" json_has '.stability[-1].b |
+    keys == ["terms_under_cut"] and .terms_under_cut.runs == 12 and .terms_under_cut.value > 1'
 
 "$program" baseline save "$folder/crash.json" >/dev/null
+expect "an unchanged cluster passes its baseline" 0 "$program" baseline check "$folder/crash.json" --format json
+holds "  and is not measured" test "$(grep -c terms_under_cut "$folder/out")" -eq 0
 expect "a baseline without figures measures its scenario again" 6 \
     "$program" baseline check "$folder/crash.json" --set cluster.raft.election_ticks=8 --stall 800ms
 tells "  and names the limit" "below 800 ms (--stall)"

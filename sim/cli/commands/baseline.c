@@ -237,8 +237,15 @@ static void save(struct job *job, struct baseline_output *output)
         runs_decide_objectives(more, runs->jobs);
     }
     job->objectives = runs_objectives(judged, 0);
-    if (judged->lost || interrupt_signal() || runs_verdict(judged, 0) != VERDICT_PASS) {
+    bool failed = judged->lost || interrupt_signal() || runs_verdict(judged, 0) != VERDICT_PASS;
+    const struct stability stability =
+        failed ? (struct stability){0} : baseline_measure_stability(runs);
+    baseline.stability = stability_to_json(&stability);
+    if (failed) {
         report_not_saved(job, judged, path, output);
+    } else if (stability_verdict(&stability) != VERDICT_PASS) {
+        refuse(&job->error, "%s: not saved: %s", path, stability.failure.why);
+        refuse_job(job, grade_of(stability_verdict(&stability)), output);
     } else if (!baseline_write(&baseline, path, runs, &job->error)) {
         refuse_job(job, GRADE_SKIPPED, output);
         output->unwritten = true;
@@ -549,7 +556,7 @@ static int command(int argc, char **argv)
                   &warned, &output);
     for (size_t i = 0; saves && !output.table.count && i < files.count; i++)
         check_destination(files.items[i], &output);
-    if (!saves || !output.table.count) /* otherwise, save nothing */
+    if (!saves || !output.table.count) /* one refused file keeps all from being saved */
         run_jobs(argv[0], &files, &output);
     output.table.head.judgement = judge_all(&output);
     const struct result_forms forms = {&output, .text = print_text, .json = results_to_json,

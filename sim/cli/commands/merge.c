@@ -31,6 +31,7 @@ static const struct flag flags[] = {
 struct merge {
     const char *program;
     const struct merge_flags *given;
+    struct outputs *delivery;
     char **parts;
     int count;
     struct store_plan plan; /* of the first part; the others must have the same */
@@ -110,11 +111,8 @@ static int print_result(const struct merge *merge, struct sweep *sweep, struct s
                                   .columns = &merge->columns,
                                   .store = store,
                                   .verbose = merge->given->output.verbose};
-    struct outputs delivery = {.given = &merge->given->output};
     needless_evaluate_objective(&sweep->objectives, sweep->scenario, 0);
-    int status = delivery_check(&delivery);
-    if (status == STATUS_HELD)
-        status = deliver_sweep(&delivery, &report);
+    int status = deliver_sweep(merge->delivery, &report);
     print_missing(merge, sweep->runs);
     replays_close(&replays);
     return status;
@@ -151,21 +149,26 @@ static int join_in_place(const struct merge *merge, struct error *error)
 
 static int join(struct merge *merge, struct error *error)
 {
+    int status = delivery_check(merge->delivery);
+    if (status != STATUS_HELD)
+        return status;
     columns_open(&merge->columns, &merge->scenario);
     /* A store, if only a temporary one, sorts the rows of CSV. */
     bool stored = merge->given->store || merge->given->output.format == SWEEP_CSV;
-    int status = STATUS_USAGE;
+    status = STATUS_USAGE;
     if (stored_objectives_change(&merge->columns, &merge->scenario,
                                  &merge->given->settings.settings, error))
         status = stored ? join_into_store(merge, error) : join_in_place(merge, error);
     columns_close(&merge->columns);
+    delivery_close(merge->delivery);
     return status;
 }
 
 static int command(int argc, char **argv)
 {
     struct merge_flags given = {.output.folder.command = "merge"};
-    struct merge merge = {.program = argv[0], .given = &given};
+    struct outputs delivery = {.given = &given.output};
+    struct merge merge = {.program = argv[0], .given = &given, .delivery = &delivery};
     struct error error = {0};
     int operands, status = STATUS_USAGE;
     enum flags_end end = flags_read(&command_merge, argc, argv, &given, &operands);

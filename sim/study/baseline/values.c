@@ -51,6 +51,18 @@ static struct baseline_run run_to_save(const struct run_facts *facts)
     return run;
 }
 
+struct stability baseline_measure_stability(const struct runs *runs)
+{
+    const struct scenario *plan = runs->sides[0].plan;
+    const uint64_t seeds = runs_seeds(runs);
+    /* Built-in code can be measured later, so a small baseline spares that cost. */
+    if (!scenario_runs_user_raft(plan) && seeds < SWEEP_DEFAULT_SEEDS)
+        return (struct stability){0};
+    return stability_measure(plan,
+                             &(struct stability_request){baseline_stability_runs(seeds), runs->jobs,
+                                                         .figures = STABILITY_ALL});
+}
+
 bool baseline_write(const struct baseline *gates, const char *path, const struct runs *runs,
                     struct error *error)
 {
@@ -80,13 +92,7 @@ bool baseline_write(const struct baseline *gates, const char *path, const struct
         saved.runs[i] = run_to_save(&side->facts[i]);
         saved.simulated_ns += side->facts[i].simulated_ns;
     }
-    /* Built-in code can be measured later, so a small baseline spares that cost. */
-    if (scenario_runs_user_raft(side->plan) || seeds >= SWEEP_DEFAULT_SEEDS) {
-        const struct stability stability = stability_measure(
-            side->plan, &(struct stability_request){baseline_stability_runs(seeds), runs->jobs,
-                                                    .figures = STABILITY_FIGURES});
-        saved.stability = stability_to_json(&stability);
-    }
+    saved.stability = cJSON_Duplicate(gates->stability, true);
     bool written = interrupt_signal() ? refuse(error, "%s: not saved: interrupted", path)
                                       : baseline_file_write(&saved, path, error);
     baseline_close(&saved);

@@ -65,6 +65,7 @@ struct change_verdict {
      * (needless/shorter.h). Empty if there is no such risk. */
     struct text veto;
     struct stability stability[2];
+    bool loses_pause;   /* see `warns` in struct stability_change */
     struct text pauses; /* sentences on what shorter timers cost, if stability is not the reason */
 };
 

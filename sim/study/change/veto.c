@@ -136,12 +136,16 @@ enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating ratin
 void change_weigh_stability(struct change_verdict *verdict, const struct scenario *const plans[2],
                             const struct stability *saved, struct stability_request request)
 {
-    request.figures =
-        scenario_runs_user_raft(plans[1]) ? STABILITY_FIGURES : tightens_timers(plans[0], plans[1]);
+    request.figures = scenario_runs_user_raft(plans[1]) ? STABILITY_ALL : 1U << STABILITY_CUT;
+    if (tightens_timers(plans[0], plans[1]))
+        request.figures |= 1U << STABILITY_PAUSE;
     const struct stability_change change =
         stability_compare(plans, saved, text_of(&verdict->veto), &request);
+    /* The gate also reads the figures, so it is asked first. */
+    bool decides = change.gate < change_gate(verdict);
     memcpy(verdict->stability, change.sides, sizeof change.sides);
-    if (change.gate < change_gate(verdict)) {
+    verdict->loses_pause = change.warns;
+    if (decides) {
         verdict->rating = change.gate == VERDICT_UNDECIDED ? RATING_UNSURE : RATING_WORSE;
         change_set_reason(
             verdict, REASON_UNSTABLE,

@@ -13,6 +13,17 @@ static void add_row_once(struct result_summary summary, struct grid *grid)
     GRID_ROW(grid, summary.title, summary.texts[0], summary.texts[1], summary.result);
 }
 
+static void add_moved_stability(const struct stability sides[2], struct grid *grid)
+{
+    for (enum stability_figure i = 0; i < STABILITY_FIGURES; i++) {
+        const struct stability_value a = sides[0].figures[i], b = sides[1].figures[i];
+        const char *before = stability_amount(i, sides), *after = stability_amount(i, sides + 1);
+        if (a.runs && b.runs && strcmp(before, after) != 0)
+            GRID_ROW(grid, stability_label(i), before, after,
+                     b.value > a.value ? "higher" : "lower");
+    }
+}
+
 /* Returns both scenarios' values for the result that the opening verdict names, all
  * harms that occurred, and the metrics that changed. */
 static struct grid list_main_figures(const struct compare_report *report)
@@ -20,6 +31,8 @@ static struct grid list_main_figures(const struct compare_report *report)
     struct grid grid = {
         .columns = {{.title = "result"}, {.title = "A"}, {.title = "B"}, {.title = "change"}}};
     const struct change_verdict *change = &report->variants[1].change;
+    if (change->reason == REASON_UNSTABLE || change->loses_pause)
+        add_moved_stability(change->stability, &grid);
     add_row_once(summarise_main_result(report), &grid);
     if (change->harms.acks.rating != RATING_SAME)
         add_row_once(summarise_riskier_ack_runs(&change->harms), &grid);

@@ -193,7 +193,7 @@ struct judgement matrix_judgement(const struct matrix *matrix)
     return judgement;
 }
 
-/* Outside a gate, a row may fail alone and still pass in JUnit, so a property has its own word. */
+/* A case in JUnit fails only if it sets the exit status. A property has the row's own verdict. */
 struct study_table table_of_matrix(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;

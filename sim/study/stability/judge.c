@@ -7,6 +7,8 @@
 #include "sim/observe/judge/stall.h"
 #include "sim/study/stability/stability.h"
 
+#define LEAST_PAUSE_SHARE 0.85
+
 static const struct {
     const char *key, *label, *title;
 } names[STABILITY_FIGURES] = {
@@ -16,7 +18,12 @@ static const struct {
     {"first_term_share", "won in first term", "the share of elections won in the first term"},
 };
 
-static const char *amount(enum stability_figure figure, const struct stability *side)
+const char *stability_label(enum stability_figure figure)
+{
+    return names[figure].label;
+}
+
+const char *stability_amount(enum stability_figure figure, const struct stability *side)
 {
     double value = side->figures[figure].value;
     return figure == STABILITY_PAUSE ? str_span_ms(value)
@@ -26,21 +33,26 @@ static const char *amount(enum stability_figure figure, const struct stability *
 
 static const char *describe_move(enum stability_figure figure, const struct stability sides[2])
 {
-    return str("%s goes from %s to %s", names[figure].title, amount(figure, sides),
-               amount(figure, sides + 1));
+    return str("%s goes from %s to %s", names[figure].title, stability_amount(figure, sides),
+               stability_amount(figure, sides + 1));
 }
 
 const char *describe_stability(const struct stability *before, const struct stability *now)
 {
     struct strs parts = {0};
+    bool has_any = false;
+    for (enum stability_figure i = 0; i < STABILITY_FIGURES; i++)
+        has_any |= now->figures[i].runs > 0;
     for (enum stability_figure i = 0; i < STABILITY_FIGURES; i++) {
-        bool moved =
-            before && before->figures[i].runs && strcmp(amount(i, before), amount(i, now)) != 0;
+        bool moved = before && before->figures[i].runs &&
+                     strcmp(stability_amount(i, before), stability_amount(i, now)) != 0;
         if (now->figures[i].runs)
-            strs_add(&parts, str("%s: %s%s", names[i].label, IF(moved, "%s → ", amount(i, before)),
-                                 amount(i, now)));
+            strs_add(&parts, str("%s: %s%s", names[i].label,
+                                 IF(moved, "%s → ", stability_amount(i, before)),
+                                 stability_amount(i, now)));
         else if (now->figures[i].why_not)
-            strs_add_once(&parts, str("not measured: %s", now->figures[i].why_not));
+            strs_add_once(&parts, str("not measured%s: %s", IF(has_any, " (%s)", names[i].label),
+                                      now->figures[i].why_not));
     }
     return strs_join(parts, "; ");
 }
@@ -53,6 +65,25 @@ static uint32_t count_possible_leaders(const struct scenario *scenario)
     for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
         count += node_may_lead(scenario, id) && scenario->nodes[id].start != NODE_NEVER;
     return count;
+}
+
+/* Returns what B's timers alone would leave of A's pause. They may take a share of it or a fixed
+ * time, and any voter may lead, so this is the least of those. */
+static double pause_left_by_timers(const struct scenario *const plans[2], double pause_ms)
+{
+    if (!tightens_timers(plans[0], plans[1]))
+        return pause_ms;
+    if (!scenario_runs_user_raft(plans[1])) /* only the timers can have changed it */
+        return 0;
+    double least_ms = pause_ms;
+    for (uint32_t a = 0, b = 0; (a = raft_set_next(&plans[0]->members.voters, a)) &&
+                                (b = raft_set_next(&plans[1]->members.voters, b));) {
+        double old_ms = value_ms(tolerated_pause_ns(plans[1], &plans[0]->nodes[a].options)).number,
+               new_ms = value_ms(tolerated_pause_ns(plans[1], &plans[1]->nodes[b].options)).number;
+        least_ms = fmin(least_ms, pause_ms - (old_ms - new_ms));
+        least_ms = fmin(least_ms, old_ms > 0 ? pause_ms * new_ms / old_ms : 0);
+    }
+    return least_ms;
 }
 
 /* A mean must also move by more than chance explains: a cluster without pre-vote begins one term
@@ -70,7 +101,8 @@ static bool is_worse(enum stability_figure figure, const struct scenario *const 
     if (figure == STABILITY_CUT)
         return b.value - a.value >= fmax(1, 3 * sqrt(mean * weight));
     if (figure == STABILITY_PAUSE)
-        return has_same_voters && !tightens_timers(plans[0], plans[1]) && b.value < 0.85 * a.value;
+        return has_same_voters &&
+               b.value < LEAST_PAUSE_SHARE * pause_left_by_timers(plans, a.value);
     return has_same_voters && shortest_election_ns(plans[0]) == shortest_election_ns(plans[1]) &&
            a.value - b.value >= fmax(0.0999, 2.58 * sqrt(mean * (1 - mean) * weight));
 }
@@ -100,12 +132,17 @@ struct stability_change stability_compare(const struct scenario *const plans[2],
 {
     struct stability_change change = {.gate = VERDICT_PASS, .words = ""};
     struct stability *const sides = change.sides;
-    if (request->figures && (saved || stability_may_differ(plans[0], plans[1]))) {
+    bool code_may_differ = saved && scenario_runs_user_raft(plans[1]);
+    if (request->figures && (code_may_differ || stability_may_differ(plans[0], plans[1]))) {
         sides[0] = saved ? *saved : stability_measure(plans[0], request);
         sides[1] = stability_measure(plans[1], request);
     }
     if (tightens_timers(plans[0], plans[1]))
         judge_shorter_timers(&change, *veto && !delays_are_placeholders(plans[0]), request);
+    const struct stability_value *pause = &sides[1].figures[STABILITY_PAUSE];
+    change.warns = pause->runs && !shortens_timeouts(plans[0], plans[1]) &&
+                   tightens_timers(plans[0], plans[1]) &&
+                   pause->value < LEAST_PAUSE_SHARE * sides[0].figures[STABILITY_PAUSE].value;
     struct strs losses = {0};
     for (enum stability_figure i = 0; i < STABILITY_FIGURES; i++) {
         if (is_worse(i, plans, sides)) {
@@ -119,6 +156,10 @@ struct stability_change stability_compare(const struct scenario *const plans[2],
     if (losses.count) {
         change.gate = VERDICT_EXPECTATION;
         change.words = str("Leaders are less stable: %s.", strs_and(losses));
+    }
+    if (stability_verdict(&sides[1]) < change.gate || (!losses.count && *sides[1].failure.why)) {
+        change.gate = stability_verdict(&sides[1]);
+        change.words = str("%s.", str_capital(sides[1].failure.why));
     }
     return change;
 }
@@ -136,7 +177,8 @@ cJSON *stability_to_json(const struct stability *stability)
                                                        KEY("runs", one.runs),
                                                        KEY_IF(!one.runs, "why_not", one.why_not))));
     }
-    return object;
+    return *stability->failure.why ? ADD_KEYS(object, KEY("failure", stability->failure.why))
+                                   : object;
 }
 
 cJSON *stability_sides_to_json(const struct stability sides[2])

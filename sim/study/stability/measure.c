@@ -1,6 +1,8 @@
 /* Runs one fault on the idle cluster for each figure. Times are multiples of the longest election
  * timeout, so that the figures of slow and fast timers mean the same. */
+#include <inttypes.h>
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/base/interrupt.h"
@@ -88,6 +90,9 @@ struct probe_result {
     uint64_t runs; /* in which the fault began */
     double sum;
     bool failed;
+    uint64_t seed; /* these three describe the run that failed */
+    enum verdict verdict;
+    char why[200];
 };
 
 /* Returns how many terms the fault caused, or NaN if it found no leader. */
@@ -96,7 +101,13 @@ static double count_new_terms(struct run *run, const struct scenario *probe, uin
 {
     run_execute(run, probe, seed,
                 &(struct run_options){.stops_at_duration = true, .ignores_survival = true});
-    result->failed |= run->verdict <= VERDICT_SAFETY;
+    if (run->verdict <= VERDICT_SAFETY) {
+        *result = (struct probe_result){.failed = true, .seed = seed, .verdict = run->verdict};
+        const struct judge *judge = &run->cluster->stream->judge;
+        const char *why = judge->broken ? judge->sentence : verdict_name(run->verdict);
+        snprintf(result->why, sizeof result->why, "%s",
+                 str_shortened(str("%.*s", (int)strlen(why) - ends_with(why, "."), why), 150));
+    }
     for (uint32_t i = 0; i < run->cluster->deed_count; i++)
         if (run->cluster->deeds[i].item == 0)
             return run_metric(run, "fault.new_terms");
@@ -128,6 +139,7 @@ static void find_longest_pause(struct run *run, struct scenario *probe, struct p
 /* There is a job for each figure, and then further jobs for the crashes. */
 struct measurement_jobs {
     struct scenario probes[STABILITY_FIGURES];
+    uint32_t figures; /* as in struct stability_request */
     struct stability found;
 };
 
@@ -142,7 +154,7 @@ static void run_probe(void *context, struct run **slots, uint64_t job, struct by
     enum stability_figure figure = figure_of_job(job);
     struct probe_result result = {0};
     uint64_t seeds = figure == STABILITY_CUT ? CUT_SEEDS : CRASHES_PER_JOB;
-    if (jobs->found.figures[figure].why_not)
+    if (!(jobs->figures >> figure & 1) || jobs->found.figures[figure].why_not)
         seeds = 0;
     else if (figure == STABILITY_PAUSE)
         find_longest_pause(*slots, &jobs->probes[figure], &result);
@@ -158,22 +170,41 @@ static void run_probe(void *context, struct run **slots, uint64_t job, struct by
     bytes_add(bytes, &result, sizeof result);
 }
 
+static void note_failure(struct stability *found, uint64_t job, enum verdict verdict,
+                         const char *what)
+{
+    static const char *const faults[] = {"a pause of the leader", "a cut link",
+                                         "a crash of the leader"};
+    found->figures[figure_of_job(job)].failed = true;
+    if (verdict >= stability_verdict(found))
+        return;
+    found->failure.verdict = verdict;
+    snprintf(found->failure.why, sizeof found->failure.why, "the idle cluster's run with %s %s",
+             faults[figure_of_job(job)], what);
+}
+
 static bool take_result(void *context, uint64_t job, const struct bytes *bytes)
 {
-    struct stability_value *figure =
-        &((struct measurement_jobs *)context)->found.figures[figure_of_job(job)];
+    struct stability *found = &((struct measurement_jobs *)context)->found;
     struct probe_result result;
     memcpy(&result, bytes->data, sizeof result);
-    figure->runs += result.runs;
-    figure->value += result.sum;
-    figure->failed |= result.failed;
+    found->figures[figure_of_job(job)].runs += result.runs;
+    found->figures[figure_of_job(job)].value += result.sum;
+    if (result.failed)
+        note_failure(found, job, result.verdict,
+                     str("failed on seed %" PRIu64 " (%s)", result.seed, result.why));
     return true;
 }
 
 static void take_crash(void *context, uint64_t job, const char *why)
 {
-    (void)why;
-    ((struct measurement_jobs *)context)->found.figures[figure_of_job(job)].failed = true;
+    note_failure(&((struct measurement_jobs *)context)->found, job, VERDICT_UNDECIDED,
+                 str("crashed (%s)", why));
+}
+
+enum verdict stability_verdict(const struct stability *stability)
+{
+    return *stability->failure.why ? stability->failure.verdict : VERDICT_PASS;
 }
 
 static const char *why_not_measurable(const struct scenario *cluster, enum stability_figure figure)
@@ -192,20 +223,26 @@ static const char *why_not_measurable(const struct scenario *cluster, enum stabi
 struct stability stability_measure(const struct scenario *cluster,
                                    const struct stability_request *request)
 {
-    struct measurement_jobs jobs = {0};
+    struct measurement_jobs jobs = {.figures = request->figures};
     struct stability_value *const figures = jobs.found.figures;
-    for (enum stability_figure i = 0; i < request->figures; i++) {
+    uint64_t count = 0;
+    for (enum stability_figure i = 0; i < STABILITY_FIGURES; i++) {
+        if (!(request->figures >> i & 1))
+            continue;
+        count = i + 1;
         figures[i].why_not = why_not_measurable(cluster, i);
         if (!figures[i].why_not && !read_probe(&jobs.probes[i], cluster, i))
             figures[i].why_not = "the cluster cannot run without its clients and faults";
     }
-    uint64_t count = request->figures;
+    const uint64_t crash_jobs = CRASH_SEEDS / CRASHES_PER_JOB;
     if (count == STABILITY_FIGURES)
-        count += min_u64(request->runs ? request->runs : NS_MAX, CRASH_SEEDS / CRASHES_PER_JOB) - 1;
+        count += (request->runs ? min_u64(request->runs, crash_jobs) : crash_jobs) - 1;
     if (count)
         batch_run(&(struct job_batch){"tests of stability", count, request->jobs, &jobs, run_probe,
                                       take_result, .lost = take_crash});
-    for (enum stability_figure i = 0; i < request->figures; i++) {
+    for (enum stability_figure i = 0; i < STABILITY_FIGURES; i++) {
+        if (!(request->figures >> i & 1))
+            continue;
         const char *failure = interrupt_signal()  ? "the runs were interrupted"
                               : figures[i].failed ? "a run crashed or broke a safety rule"
                               : !figures[i].runs  ? "the idle cluster elected no leader in time"

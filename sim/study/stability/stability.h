@@ -24,6 +24,7 @@ enum stability_figure {
     STABILITY_FIRST_TERM, /* the share of the elections after a crash that take one term */
     STABILITY_FIGURES
 };
+#define STABILITY_ALL ((1U << STABILITY_FIGURES) - 1)
 
 /* It owns no memory. {0} is a cluster that was not measured. */
 struct stability {
@@ -33,20 +34,27 @@ struct stability {
         const char *why_not; /* a clause, if it was asked for and is unknown */
         bool failed;         /* the figure applies, but the cluster did not get through its runs */
     } figures[STABILITY_FIGURES];
+    /* The first run that crashed or broke a safety rule, if `why` is not empty. */
+    struct stability_failure {
+        enum verdict verdict; /* undecided if raftsim itself crashed */
+        char why[320];
+    } failure;
 };
 
 struct stability_request {
-    /* The runs of each standard fault, or 0 by default. Fewer than 8 limit the crashes. */
+    /* The leader crashes on 50 seeds for each of these runs, up to 400. 0 asks for all 400. */
     uint64_t runs;
     uint32_t jobs;
-    uint32_t figures;    /* how many to measure, from the first on */
+    uint32_t figures;    /* a bit for each figure to measure */
     uint64_t stall_ns;   /* shorter timers must still survive this pause */
-    bool accepts_timers; /* shorter timers pass even if they do not, or are vetoed */
+    bool accepts_timers; /* neither `stall_ns` nor a veto stops shorter timers */
 };
 
 /* Uses only the scenario's cluster, with its settings and the user's code. */
 struct stability stability_measure(const struct scenario *cluster,
                                    const struct stability_request *request);
+/* Returns the verdict of the run that crashed or broke a safety rule, or else a pass. */
+enum verdict stability_verdict(const struct stability *stability);
 /* Returns false if the two scenarios' clusters are simulated alike. */
 bool stability_may_differ(const struct scenario *a, const struct scenario *b);
 bool scenario_runs_user_raft(const struct scenario *scenario);
@@ -55,7 +63,8 @@ bool scenario_runs_user_raft(const struct scenario *scenario);
 
 struct stability_change {
     struct stability sides[2];
-    enum verdict gate; /* pass, undecided or expectation */
+    enum verdict gate; /* undecided, expectation, or else the stability_verdict of B */
+    bool warns;        /* rarer heartbeats cost much of the pause, and no timeout is shorter */
     /* Sentences on why it does not pass, or else on both pauses under shorter timers, or "". */
     const char *words;
 };
@@ -65,6 +74,8 @@ struct stability_change stability_compare(const struct scenario *const plans[2],
                                           const struct stability *saved, const char *veto,
                                           const struct stability_request *request);
 
+const char *stability_label(enum stability_figure figure);
+const char *stability_amount(enum stability_figure figure, const struct stability *side);
 /* Lists the figures, and why any is missing. `before` may be NULL. */
 const char *describe_stability(const struct stability *before, const struct stability *now);
 /* Returns NULL if nothing was asked for. Otherwise the caller owns the result. */

@@ -40,6 +40,8 @@ enum verdict standard_row_gate(const struct standard_row *row)
 enum verdict standard_faults_gate(const struct standard *standard)
 {
     enum verdict worst = standard->doubt.forbids_pass ? VERDICT_UNDECIDED : VERDICT_PASS;
+    if (stability_verdict(&standard->stability) < worst)
+        worst = stability_verdict(&standard->stability);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         if (standard_row_gate(row) < worst)
             worst = standard_row_gate(row);
@@ -80,7 +82,7 @@ struct stability_request stability_request_of(const struct standard *standard)
     request.runs = all->runs;
     request.jobs = all->jobs;
     if (all->runs != 1 && !selection_why_skipped(all->selection, STABILITY_NAME, STABILITY_NAME))
-        request.figures = STABILITY_FIGURES;
+        request.figures = STABILITY_ALL;
     return request;
 }
 

@@ -294,11 +294,6 @@ const char *raftsim_new_command(const char *program, const struct cluster_spec *
 
 /* ---- the scenario of one fault (write.c) ---- */
 
-/* Returns the cluster as a scenario, without clients, faults, checks or a duration. A cluster with
- * brokers has one topic. `keys` are added as they are, such as "\"duration\": \"9s\"", or are "".
- */
-const char *cluster_scenario(const struct cluster_spec *given, const char *keys);
-
 /* What the generated scenario is for. */
 enum scenario_use {
     SCENARIO_TO_TEST, /* the scenario gets only the user's objectives */

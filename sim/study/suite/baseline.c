@@ -123,6 +123,9 @@ static const char *save_command(const struct suite *suite, const struct suite_ca
 static char *describe_failure(const struct suite *suite, const struct suite_case *one)
 {
     enum verdict verdict = one->baseline->verdict;
+    const struct stability *stability = &one->baseline->change.stability[1];
+    if (stability_verdict(stability) <= VERDICT_SAFETY) /* no seed of the scenario shows it */
+        return copy_text(str("    %s\n", stability->failure.why));
     struct doc doc = {.columns = COLUMNS_USUAL};
     if (verdict <= VERDICT_LIVENESS) {
         print_failed_run(suite, one, &doc);

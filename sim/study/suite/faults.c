@@ -112,7 +112,8 @@ static void judge_change_of_cluster(struct cluster_change *change)
         change->result = CLUSTER_WORSE;
         all->leading = is_worse(all->leading) ? all->leading : fault;
     }
-    if (all->stability.gate == VERDICT_EXPECTATION)
+    if (all->stability.gate <= VERDICT_EXPECTATION &&
+        all->stability.gate < stability_verdict(all->stability.sides))
         change->result = CLUSTER_WORSE;
     change->reason = with_full_stop(fault_comparison_judgement(all).reason);
 }

@@ -162,7 +162,8 @@ void table_write_summary(const struct study_table *table, const char *details, s
     pr_comment_add_title(doc, table->title);
     head_print(&table->head, doc);
     doc_grid(doc, &rows);
-    DOC_SAY(doc, IF(hidden, "The details have %s.", str_counted(hidden, "more row")));
+    DOC_SAY(doc, IF(hidden, "%s %s under Details.", str_counted(hidden, "more row"),
+                    hidden == 1 ? "is" : "are"));
     doc_print(doc, "%s", first_given(table->remarks, ""));
     while (size > DETAILS_SIZE_MAX || (details[size] && size && details[size - 1] != '\n'))
         size--;

@@ -37,7 +37,7 @@ struct cell {
     enum grade grade;           /* what it does to the exit status */
     struct judgement judgement; /* what people read; a skipped cell needs only the reason */
     const char *title;          /* people see this instead of `name` */
-    const char *brief;          /* and this instead of the reason, beside the title */
+    const char *brief;          /* a shorter reason, for the rows of the summary */
     bool changed;               /* it differs from A or from its baseline */
     const char *kind;           /* the type of its failure in JUnit, such as "objective missed" */
     const char *detail;         /* lines of plain text on a failure */

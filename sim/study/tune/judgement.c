@@ -12,7 +12,8 @@ bool tune_ignores_pauses(const struct scenario *scenario)
            scenario_why_unknown(scenario, BEHAVIOUR_DETECTS_SILENCE);
 }
 
-enum verdict tune_verdict(const struct tune *tune)
+/* Returns the verdict that gives the exit status, unless raftsim crashed. */
+static enum verdict tune_verdict(const struct tune *tune)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen];
     if (tune->broken)
