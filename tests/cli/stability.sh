@@ -58,7 +58,7 @@ expect "unchanged code may lose what its timers lose" 0 "$program" compare "$fol
 build_library idle '/^static void reset_timer.*\)$/,+1 s/^\{/&\n    if (node->state.role == RAFTSIM_LEADER \&\& node->state.term > 1 \&\& node->last == 2 \&\& node->log[1].term < node->log[2].term) abort();/'
 idle=(--backend "$folder/libidle.so")
 expect "a crash on the idle cluster fails the standard faults" 3 "$program" test --preset etcd "${few[@]}" "${idle[@]}" --junit "$folder/junit.xml"
-tells "  and names the run" "idle cluster's run with" "on seed" "abort"
+tells "  and names the run" "idle cluster's run with" "on seed" "crashed (Aborted)"
 holds "  also in JUnit" grep -q '<failure.*idle cluster' "$folder/junit.xml"
 expect "  and fails compare --preset" 3 "$program" compare --preset etcd "${few[@]}" \
     --backend "$folder/libold.so" --with-backend "$folder/libidle.so" --format csv

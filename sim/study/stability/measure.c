@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/interrupt.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/observe/judge/stall.h"
 #include "sim/scenario/behaviour.h"
