@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "sim/base/interrupt.h"
-#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/observe/judge/stall.h"
 #include "sim/scenario/behaviour.h"
@@ -106,8 +105,7 @@ static double count_new_terms(struct run *run, const struct scenario *probe, uin
         *result = (struct probe_result){.failed = true, .seed = seed, .verdict = run->verdict};
         const struct judge *judge = &run->cluster->stream->judge;
         const char *why = judge->broken ? judge->sentence : verdict_name(run->verdict);
-        snprintf(result->why, sizeof result->why, "%s",
-                 str_shortened(str("%.*s", (int)strlen(why) - ends_with(why, "."), why), 150));
+        snprintf(result->why, sizeof result->why, "%s", str_shortened(why, 150));
     }
     for (uint32_t i = 0; i < run->cluster->deed_count; i++)
         if (run->cluster->deeds[i].item == 0)
