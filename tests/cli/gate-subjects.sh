@@ -226,3 +226,10 @@ ROWS
 edits <<'ROWS'
 +disruptions|an update of two servers at once|s/^ replicas: 3/&\n updateStrategy: {rollingUpdate: {maxUnavailable: 2}}/
 ROWS
+
+begin mongodb yaml 'image: {repository: percona/percona-server-mongodb}' 'crVersion: 1' 'replsets:' ' rs0:' '  size: 3' \
+    '  affinity: {antiAffinityTopologyKey: kubernetes.io/hostname}' '  volumeSpec: {pvc: {resources: {}}}'
+edits <<'ROWS'
++placement|no anti-affinity in a chart with a vendor's image|s/kubernetes.io.hostname/none/
+data-volume|an emptyDir in place of its claim|s/pvc: {resources: {}}/emptyDir: {}/
+ROWS

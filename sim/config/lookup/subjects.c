@@ -10,7 +10,8 @@
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/words.h"
 
-#define VOLUME_KEYS "persistence persistentVolume dataStorage storage fileStore fileStorage pvc"
+#define VOLUME_KEYS                                                                                \
+    "persistence persistentVolume dataStorage storage fileStore fileStorage pvc volumeSpec"
 #define UPDATES "Recreate / RollingUpdate * / OnDelete"
 #define WRITE_CONCERNS "0 / 1 / majority *"
 #define SERVER_LISTS                                                                               \
