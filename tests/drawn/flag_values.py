@@ -27,7 +27,7 @@ NEEDED = {"explain": [RUNS, JOBS], "sweep": [RUNS, JOBS], "report": [RUNS, JOBS]
           "tune": [RUNS, JOBS, ["--budget"]], "explore": [RUNS, JOBS, ["--max-events"]], "diagnose": [RUNS],
           "shrink": [JOBS, ["--out"], ["--budget"]], "bench": [["--trials"], ["--seconds"], ["--partitions"]]}
 PRESET_FLAGS = {"--preset", "--nodes", "--zones", "--rtt", "--metrics", "--client", "--client-timeout", "--only", "--skip",
-                "--storage", "--together"}
+                "--storage", "--together", "--arbiters"}
 USER_CODE = {"--backend": "../shared/libminimal.so", "--elector": "../shared/elector.py"}
 
 
@@ -65,7 +65,7 @@ class Case:
         return {
             "--objective LIMIT": ["client.wait_ms.p99<=5s", "failover_ms<=1ms", "availability>=50%"],
             "--accept RULE": self.rules, "--accept CAUSE": self.rules,
-            "--advice-seeds N": [1, 2], "--at TIME": ["1ms", "1.5s", "3s"],
+            "--advice-seeds N": [1, 2], "--arbiters N": [0, 1], "--at TIME": ["1ms", "1.5s", "3s"],
             "--backend FILE": [USER_CODE["--backend"]], "--both PATH=VALUE": CHANGES, "--brokers N": [3, 6],
             "--replicas N": [2, 3], "--min-isr N": [1, 2], "--title TEXT": ["Three <b>sites</b>"],
             "--curves FILE": ["curves.json"],
@@ -178,6 +178,8 @@ class Case:
             return ["--settings", "../shared/etcd.yaml"]
         if command in ("new", "test") and tested_flags & {"--brokers", "--replicas", "--min-isr"}:
             return ["--preset", "kraft"]
+        if command in ("new", "test") and "--arbiters" in tested_flags:
+            return ["--preset", "mongodb"]
         if command == "test" and tested_flags & PRESET_FLAGS:
             return ["--preset", "etcd"]
         if command == "compare" and tested_flags & {*PRESET_FLAGS, "--quick", "--junit", "--accept-change"}:
