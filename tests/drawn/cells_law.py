@@ -202,11 +202,12 @@ def baseline(table):
     table.check_worst_run(check, settings=[table.change])
 
 
-MODES = [sweep, merge, report, pair, study, matrix, designs, tune, test, test_preset, compare_preset, baseline]
+MODES: list = [sweep, merge, report, pair, study, matrix, designs, tune, test, test_preset, compare_preset, baseline]
 
 
 def main():
-    folder, seen, failures = Path(sys.argv[2]) / "cells", Counter(), 0
+    folder, failures = Path(sys.argv[2]) / "cells", 0
+    seen: Counter = Counter()
     folder.mkdir(exist_ok=True)
     for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
         mode, table = MODES[seed % len(MODES)], Table(folder, seed)

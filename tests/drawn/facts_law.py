@@ -79,12 +79,12 @@ def places_for_comments(ending: str, lines: list[str]) -> Iterator[int]:
         block = block if indent > block else -1
         is_open = above.count('"') % 2 or above.count("'") % 2 or above.endswith("\\\n") or above.count("/*") > above.count("*/")
         if ending in ("yaml", "yml"):
-            is_place = is_file if block >= 0 else KEY_LINE.match(line)
+            is_place = bool(is_file if block >= 0 else KEY_LINE.match(line))
             if block < 0 and re.search(r"[|>][-+]?$", line):
                 block = indent
-                is_file = re.search(r"(config|\.(hcl|properties|toml|sh|conf)): \|", line) and not re.search(r"<|{\s*\"", "".join(lines[i:]))
+                is_file = bool(re.search(r"(config|\.(hcl|properties|toml|sh|conf)): \|", line)) and not re.search(r"<|{\s*\"", "".join(lines[i:]))
         elif ending == "xml":
-            is_place = i and line.lstrip().startswith("<") and above.rstrip().endswith(">") and not re.search(r"<[!?]", line)
+            is_place = i > 0 and line.lstrip().startswith("<") and above.rstrip().endswith(">") and not re.search(r"<[!?]", line)
             is_open = above.count("<!--") > above.count("-->")
         else:
             is_place = "<<" not in above and not line.startswith("#!") and not lines[0].startswith("{")
@@ -121,7 +121,7 @@ def renamed(case: Case, document: str) -> str:
         return re.sub(r"(?m)^(metadata:\s+{?name: *)[\w-]+", rf"\g<1>{name}", document)
     service = r"(?m)^  [\w-]+(:\s+{?image: \"?(?:\S+/)?(?:etcd|nats|kafka|redpanda):\S+\s+command: \[?\"?(?:-|etcd |redpanda start))"
     numbers = iter(range(1000))
-    document, count = re.subn(service, lambda match: f"  {name}{next(numbers)}{match[1]}", document)
+    document, count = re.subn(service, lambda match: f"  {name}{next(numbers)}" + str(match[1]), document)
     case.counts["service"] += count
     return document
 

@@ -278,9 +278,9 @@ struct key_rule {
         EXIST,   /* go */
         IGNORE
     } otherwise;
+    uint8_t kind;                             /* enum guard_kind */
+    bool of_clients;                          /* counts in any program */
     int32_t (*rate)(struct rated_key *rated); /* gives the strength, in place of `order` */
-    enum guard_kind kind;
-    bool of_clients; /* counts in any program */
 };
 
 static const struct key_rule rules[] = {

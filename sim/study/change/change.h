@@ -60,12 +60,12 @@ struct change_verdict {
     /* The changed settings that no run put to the test, and then the risks (risks.h). */
     struct differences unexercised;
     bool has_risky_settings, loses_redundancy;
+    bool loses_pause;      /* see `warns` in struct stability_change */
     struct text unguarded; /* see struct risks */
     /* Explains why the changed scenario's shorter timeout is too risky to recommend
      * (needless/shorter.h). Empty if there is no such risk. */
     struct text veto;
     struct stability stability[2];
-    bool loses_pause;   /* see `warns` in struct stability_change */
     struct text pauses; /* sentences on what shorter timers cost, if stability is not the reason */
 };
 

@@ -270,7 +270,8 @@ bool acknowledges_in_one_site(const struct design_comparison *all, size_t design
 static void note_consumers(struct design_comparison *all)
 {
     const char *outages[DESIGNS_MAX];
-    for (size_t i = 0; i < all->count; i++) {
+    const size_t count = all->count;
+    for (size_t i = 0; i < count; i++) {
         const struct cluster_spec *cluster = all->designs[i].cluster;
         struct strs titles = {0};
         for (size_t row = 0; row < all->folded_count; row++)
@@ -281,9 +282,9 @@ static void note_consumers(struct design_comparison *all)
                IF(cluster->offsets_replicas < cluster->replicas, " " OFFSETS_TOPIC " has only %s.",
                   str_counted(cluster->offsets_replicas, "replica")));
     }
-    for (size_t i = 0; i < all->count; i++) {
+    for (size_t i = 0; i < count; i++) {
         struct strs names = {0};
-        for (size_t k = 0; k < all->count; k++)
+        for (size_t k = 0; k < count; k++)
             if (strcmp(outages[k], outages[i]) == 0)
                 strs_add(&names, str_escaped(all->designs[k].name));
         strs_add_once(&all->notes, IF(*outages[i], "With %s, %s", strs_and(names), outages[i]));

@@ -78,11 +78,11 @@ struct cluster_spec {
     uint64_t voters;   /* 0 if "target_voters" decides how many of `nodes` vote */
     uint64_t mixed;    /* the combined nodes, if some brokers and some controllers are separate */
     uint64_t learners; /* the members that are neither among `nodes` nor brokers */
-    bool has_listed_zones; /* `source` gives the zone of each node */
-    bool has_more_topics;  /* than `topics` has room for */
     uint64_t replicas, min_isr, offsets_replicas;
     struct spec_topic topics[SHAPE_TOPICS_MAX];
     uint32_t topic_count;
+    bool has_more_topics;  /* than `topics` has room for */
+    bool has_listed_zones; /* `source` gives the zone of each node */
     const char
         *unread_topic; /* a topic that is left out because its replicas are unknown, or NULL */
     /* SPEC_STORAGE: a replaced pod starts with an empty disk. */
