@@ -31,7 +31,7 @@ refused "clients cannot use the offsets topic" "internal topic" \
     run "$file" --set 'clients[1].consume.topic=__consumer_offsets'
 refused "an offsets setting needs a consumer" "affects only consumers" run "$file" --set 'clients=[]' --set "$one"
 
-printf 'offsets.topic.replication.factor=2\noffsets.topic.num.partitions=5\nmin.insync.replicas=2\n' \
+printf '%s\n' offsets.topic.{replication.factor=2,num.partitions=5} min.insync.replicas=2 default.replication.factor=3 \
     >"$folder/server.properties"
 expect "a settings file is read" 1 "$program" run "$file" -v --settings "$folder/server.properties"
 tells "only min.insync.replicas applies to both topics" "orders (6 partitions, RF 3, min ISR 2)" \

@@ -5,7 +5,7 @@
 program=$(realpath "$program")
 cd "$folder" || exit
 
-plan net '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"empirical": "data"}}}'
+plan net '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"empirical": "data"}, "loss": 0}}'
 # Writes the samples file "data", expanding backslash escapes. Arguments: contents.
 write_samples() { printf '%b' "$1" >data; }
 # Prints a run's trace hash, and saves its JSON in "out". Arguments: those of `run`.
