@@ -52,6 +52,8 @@ static void write_and_apply_file(struct file file, struct outcome *outcome)
     struct deployed_file found = {.summary = outcome->output};
     outcome->read = settings_file_apply(&json, &found, &error);
     outcome->output = found.summary;
+    found.summary = (struct text){0};
+    deployed_file_close(&found);
     if (!outcome->read)
         text_add(&outcome->output, "%s", error.text);
     char *written = json_text(json.root);

@@ -51,6 +51,7 @@ static struct reading read_settings(const char *preset, const char *content)
     struct reading reading = {ok ? str("%s", applied) : NULL, str_take(&found.summary),
                               found.shape};
     free(applied);
+    deployed_file_close(&found);
     json_close(&json);
     assert_quietly(remove(path) == 0);
     return reading;
