@@ -86,6 +86,16 @@ static double pause_left_by_timers(const struct scenario *const plans[2], double
     return least_ms;
 }
 
+/* With check-quorum, voters that hear a leader ignore candidates. Without pre-vote, a node that is
+ * cut off then begins terms in vain, so the counts of terms are not comparable. */
+static bool adds_check_quorum_without_pre_vote(const struct scenario *const plans[2])
+{
+    const struct raft_options
+        *a = &plans[0]->nodes[raft_set_next(&plans[0]->members.voters, 0)].options,
+        *b = &plans[1]->nodes[raft_set_next(&plans[1]->members.voters, 0)].options;
+    return !a->pre_vote && !a->check_quorum && b->check_quorum;
+}
+
 /* A mean must also move by more than chance explains: a cluster without pre-vote begins one term
  * more or less on other seeds. */
 static bool is_worse(enum stability_figure figure, const struct scenario *const plans[2],
@@ -99,7 +109,8 @@ static bool is_worse(enum stability_figure figure, const struct scenario *const 
         count_possible_leaders(plans[0]) == count_possible_leaders(plans[1]);
     double weight = 1 / (double)a.runs + 1 / (double)b.runs, mean = (a.value + b.value) / 2;
     if (figure == STABILITY_CUT)
-        return b.value - a.value >= fmax(1, 3 * sqrt(mean * weight));
+        return !adds_check_quorum_without_pre_vote(plans) &&
+               b.value - a.value >= fmax(1, 3 * sqrt(mean * weight));
     if (figure == STABILITY_PAUSE)
         return has_same_voters &&
                b.value < LEAST_PAUSE_SHARE * pause_left_by_timers(plans, a.value);
