@@ -167,6 +167,10 @@ test_buggy "a transfer must succeed under load" 1 transfer-under-load --runs 4
 flags=$(offered_flags)
 test_buggy "  unless its check is accepted" 0 transfer-under-load --runs 4
 flags=
+build_library buggy '/^    if \(node->now_ns >= node->transfer_ns/,+1 d'
+test_buggy "a transfer to a dead node must be given up" 4 transfer-to-a-dead-node --runs 2
+build_library buggy 's/node->start.check_quorum && node->now_ns/0 \&\& &/'
+test_buggy "a leader that checks its quorum must step down without one" 1 leader-loses-quorum --runs 2
 build_library buggy "$keeps_newer_log"
 test_buggy "a log of a newer term must give way to a snapshot" 3 snapshot-of-an-older-term --runs 4
 tells "  or data is lost" 'data was lost'

@@ -106,7 +106,11 @@ holds "  with a warning" judged WARN "survives goes from"
 expect "built-in code fails without pre-vote" 1 "$program" compare "$folder/busy.json" --strict --runs 20 \
     --matrix cluster.raft.pre_vote=true,false --format json
 holds "  because of the cut, which is all that is measured" json_has '.stability[-1].b |
-    keys == ["terms_under_cut"] and .terms_under_cut.runs == 12 and .terms_under_cut.value > 1'
+    keys == ["terms_under_cut"] and (.terms_under_cut | .runs == 12 and .value > 1 and .new_leaders == 1)'
+build_library new 's/kind == RAFTSIM_VOTE && node->start.check_quorum/0 \&\& &/'
+expect "more terms that depose no more leaders pass" 0 "$program" compare "$folder/handover.json" --strict --runs 8 \
+    --both cluster.raft.pre_vote=false --backend "$folder/libnew.so" --with-backend "$folder/libold.so" --format json
+holds "  although a node now campaigns in vain" json_has '.stability | .b.terms_under_cut.value > .a.terms_under_cut.value + 5'
 
 "$program" baseline save "$folder/crash.json" >/dev/null
 expect "an unchanged cluster passes its baseline" 0 "$program" baseline check "$folder/crash.json" --format json

@@ -86,18 +86,8 @@ static double pause_left_by_timers(const struct scenario *const plans[2], double
     return least_ms;
 }
 
-/* With check-quorum, voters that hear a leader ignore candidates. Without pre-vote, a node that is
- * cut off then begins terms in vain, so the counts of terms are not comparable. */
-static bool adds_check_quorum_without_pre_vote(const struct scenario *const plans[2])
-{
-    const struct raft_options
-        *a = &plans[0]->nodes[raft_set_next(&plans[0]->members.voters, 0)].options,
-        *b = &plans[1]->nodes[raft_set_next(&plans[1]->members.voters, 0)].options;
-    return !a->pre_vote && !a->check_quorum && b->check_quorum;
-}
-
 /* A mean must also move by more than chance explains: a cluster without pre-vote begins one term
- * more or less on other seeds. */
+ * more or less on other seeds. Further terms that depose no further leader do no harm. */
 static bool is_worse(enum stability_figure figure, const struct scenario *const plans[2],
                      const struct stability sides[2])
 {
@@ -109,8 +99,8 @@ static bool is_worse(enum stability_figure figure, const struct scenario *const 
         count_possible_leaders(plans[0]) == count_possible_leaders(plans[1]);
     double weight = 1 / (double)a.runs + 1 / (double)b.runs, mean = (a.value + b.value) / 2;
     if (figure == STABILITY_CUT)
-        return !adds_check_quorum_without_pre_vote(plans) &&
-               b.value - a.value >= fmax(1, 3 * sqrt(mean * weight));
+        return b.value - a.value >= fmax(1, 3 * sqrt(mean * weight)) &&
+               b.leaders - a.leaders >= 0.5;
     if (figure == STABILITY_PAUSE)
         return has_same_voters &&
                b.value < LEAST_PAUSE_SHARE * pause_left_by_timers(plans, a.value);
@@ -183,10 +173,12 @@ cJSON *stability_to_json(const struct stability *stability)
     for (enum stability_figure i = 0; i < STABILITY_FIGURES; i++) {
         const struct stability_value one = stability->figures[i];
         if (one.runs || one.why_not)
-            object = ADD_KEYS(object ? object : cJSON_CreateObject(),
-                              KEY(names[i].key, OBJECT(KEY_OR_NULL(one.runs, "value", one.value),
-                                                       KEY("runs", one.runs),
-                                                       KEY_IF(!one.runs, "why_not", one.why_not))));
+            object = ADD_KEYS(
+                object ? object : cJSON_CreateObject(),
+                KEY(names[i].key,
+                    OBJECT(KEY_OR_NULL(one.runs, "value", one.value), KEY("runs", one.runs),
+                           KEY_IF(one.runs && i == STABILITY_CUT, "new_leaders", one.leaders),
+                           KEY_IF(!one.runs, "why_not", one.why_not))));
     }
     return *stability->failure.why ? ADD_KEYS(object, KEY("failure", stability->failure.why))
                                    : object;
@@ -206,7 +198,9 @@ struct stability stability_from_json(const cJSON *object)
         double runs = cJSON_GetNumberValue(json_member(one, "runs")),
                value = cJSON_GetNumberValue(json_member(one, "value"));
         if (runs >= 1 && runs < UINT32_MAX && value >= 0)
-            stability.figures[i] = (struct stability_value){(uint64_t)runs, .value = value};
+            stability.figures[i] = (struct stability_value){
+                (uint64_t)runs, .value = value,
+                .leaders = fmax(0, cJSON_GetNumberValue(json_member(one, "new_leaders")))};
     }
     return stability;
 }

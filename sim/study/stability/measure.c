@@ -88,7 +88,7 @@ static bool read_probe(struct scenario *probe, const struct scenario *cluster,
 
 struct probe_result {
     uint64_t runs; /* in which the fault began */
-    double sum;
+    double sum, leaders;
     bool failed;
     uint64_t seed; /* these three describe the run that failed */
     enum verdict verdict;
@@ -163,6 +163,7 @@ static void run_probe(void *context, struct run **slots, uint64_t job, struct by
         if (isnan(terms))
             continue;
         result.runs++;
+        result.leaders += run_metric(*slots, "leaders.count") - 1;
         result.sum +=
             figure == STABILITY_CUT ? terms : terms == 1 && cluster_leader((*slots)->cluster);
     }
@@ -189,6 +190,7 @@ static bool take_result(void *context, uint64_t job, const struct bytes *bytes)
     memcpy(&result, bytes->data, sizeof result);
     found->figures[figure_of_job(job)].runs += result.runs;
     found->figures[figure_of_job(job)].value += result.sum;
+    found->figures[figure_of_job(job)].leaders += result.leaders;
     if (result.failed)
         note_failure(found, job, result.verdict,
                      str("failed on seed %" PRIu64 " (%s)", result.seed, result.why));
@@ -246,10 +248,12 @@ struct stability stability_measure(const struct scenario *cluster,
                               : figures[i].failed ? "a run crashed or broke a safety rule"
                               : !figures[i].runs  ? "the idle cluster elected no leader in time"
                                                   : NULL;
-        if (!failure)
+        if (!failure) {
             figures[i].value /= (double)figures[i].runs;
-        else if (!figures[i].why_not)
+            figures[i].leaders /= (double)figures[i].runs;
+        } else if (!figures[i].why_not) {
             figures[i] = (struct stability_value){.why_not = failure, .failed = true};
+        }
         scenario_close(&jobs.probes[i]);
     }
     return jobs.found;

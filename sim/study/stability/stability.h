@@ -31,6 +31,7 @@ struct stability {
     struct stability_value {
         uint64_t runs; /* 0 if the figure is unknown */
         double value;
+        double leaders;      /* the mean number of leaders that the fault's terms elect */
         const char *why_not; /* a clause, if it was asked for and is unknown */
         bool failed;         /* the figure applies, but the cluster did not get through its runs */
     } figures[STABILITY_FIGURES];
@@ -69,7 +70,7 @@ struct stability_change {
     const char *words;
 };
 /* Measures and judges both sides, unless they are simulated alike. If the first has `saved`
- * figures, it does not run. `veto` is that of the change's verdict (needless/shorter.h), or "". */
+ * figures, it does not run. `veto` is the change's veto (needless/shorter.h), or "". */
 struct stability_change stability_compare(const struct scenario *const plans[2],
                                           const struct stability *saved, const char *veto,
                                           const struct stability_request *request);
