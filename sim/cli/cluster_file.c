@@ -53,7 +53,8 @@ bool cluster_read_scenario(struct resolved_cluster *cluster, const char *file, b
     if (!ok)
         return false;
     cluster->cluster_spec = described->spec;
-    text_add(&cluster->flags, " %s%s", str_shell(file), settings_flags_as(applied, "--set"));
+    cluster->cluster_spec.flags =
+        str(" %s%s", str_shell(file), settings_flags_as(applied, "--set"));
     return cluster_resolve_request(cluster, &cluster->other_changes, error);
 }
 

@@ -106,10 +106,7 @@ struct resolved_cluster {
     bool is_replaced[SHAPE_PARTS];     /* a flag replaces the files' count */
     bool has_given_model;              /* --set chooses the preset or the version */
     struct json deployed, objectives;
-    const char *objective_items[OBJECTIVES_MAX];
-    const char *model_items[2 * SETTINGS_MAX]; /* the arguments of --set that override the image */
-    uint32_t model_item_count;
-    struct text rtt, fsync, flags, contradiction;
+    struct strs models; /* the arguments of --set that override the image */
     /* Only cluster_resolve_from_scenario fills these. */
     struct described_cluster described;
     struct settings other_changes; /* for standard_request.settings: objectives, code, --strict */

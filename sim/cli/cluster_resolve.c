@@ -12,6 +12,7 @@
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/versions.h"
+#include "sim/study/starter/client.h"
 
 enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100, USUAL_SIZE = 3 };
 
@@ -20,10 +21,9 @@ static struct spec_origin flag_origin(const char *flag)
     return (struct spec_origin){SPEC_FROM_FLAG, .source = flag};
 }
 
-/* Returns an origin that says that a value came from this file. `line` may be 0. */
-static struct spec_origin file_origin(const char *file, uint32_t line)
+static struct spec_origin file_origin(const char *file)
 {
-    return (struct spec_origin){SPEC_FROM_FILE, file, .line = line};
+    return (struct spec_origin){SPEC_FROM_FILE, .source = file};
 }
 
 static struct spec_origin origin_of_count(const struct resolved_cluster *cluster,
@@ -124,11 +124,11 @@ static bool override_model(struct resolved_cluster *cluster, const struct cluste
                           "cannot change \"cluster.raft.preset\" with --preset, except to override "
                           "the image in --settings with another version of %s",
                           flags->preset->name);
-        cluster->model_items[cluster->model_item_count++] = item;
+        strs_add(&cluster->models, item);
     }
-    const struct settings changes = {cluster->model_item_count, cluster->model_items};
+    const struct settings changes = {(uint32_t)cluster->models.count, cluster->models.items};
     cluster->has_given_model = changes.count > 0;
-    return !cluster->model_item_count ||
+    return !changes.count ||
            (settings_apply(&cluster->deployed, &changes, error) &&
             read_version(&(struct reader){.json = &cluster->deployed, .error = error},
                          raft_of(cluster), &(struct release){0}));
@@ -138,19 +138,19 @@ static bool override_model(struct resolved_cluster *cluster, const struct cluste
 static bool read_settings_file(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                                struct system_value *values, struct error *error)
 {
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct cluster_spec *spec = &cluster->cluster_spec;
     const cJSON *root = cluster->deployed.root;
     if (!settings_file_apply_and_extract(&cluster->deployed, flags->more_files, values,
                                          &cluster->found, error))
         return false;
-    cluster_spec->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
-    cluster_spec->elector = json_member(root, "elector");
-    cluster_spec->clients = &cluster->found.clients;
-    cluster_spec->settings_are_unused = cluster->found.is_unused;
-    cluster_spec->shape = &cluster->found.shape;
-    cluster_spec->settings_summary = text_of(&cluster->found.summary);
-    cluster_spec->settings_read = text_of(&cluster->found.settings);
-    cluster_spec->image = cluster->found.image;
+    spec->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
+    spec->elector = json_member(root, "elector");
+    spec->clients = &cluster->found.clients;
+    spec->settings_are_unused = cluster->found.is_unused;
+    spec->shape = &cluster->found.shape;
+    spec->settings_summary = text_of(&cluster->found.summary);
+    spec->settings_read = text_of(&cluster->found.settings);
+    spec->image = cluster->found.image;
     return true;
 }
 
@@ -183,37 +183,36 @@ bool cluster_read_settings(struct resolved_cluster *cluster, const struct cluste
 {
     *cluster = (struct resolved_cluster){
         .cluster_spec = {flags->preset, flags->alias, flags->preset, .file = file}};
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
-    struct spec_origin *origin = &cluster_spec->origins[SPEC_TIMERS];
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &spec->origins[SPEC_TIMERS];
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
     open_minimal_scenario(cluster, file, flags);
     if (!override_model(cluster, flags, error) ||
         (file && !read_settings_file(cluster, flags, values, error)))
         return false;
-    cluster_spec->preset = preset_named_in(raft_of(cluster));
-    take_server_version(cluster_spec, raft_of(cluster));
+    spec->preset = preset_named_in(raft_of(cluster));
+    take_server_version(spec, raft_of(cluster));
     if (flags->has_two_files && !flags->to_edit &&
-        !system_resolve_settings(cluster_spec->preset->name, values, &cluster->filed, error))
+        !system_resolve_settings(spec->preset->name, values, &cluster->filed, error))
         return false;
     for (size_t i = 0; i < system_setting_count(); i++) {
         if (flags->own[i]) {
-            size_t position = position_of_flag(cluster_spec, i);
+            size_t position = position_of_flag(spec, i);
             if (position == system_setting_count())
                 return refuse(error, "the servers' version selects %s, which has no setting %s",
-                              cluster_spec->preset->name,
-                              system_setting_name(flags->preset->name, i));
+                              spec->preset->name, system_setting_name(flags->preset->name, i));
             must(system_value_parse(position, flags->own[i], &values[position]));
             *origin = flag_origin("flags");
         } else if (values[i].given && system_setting_is_timer(i) && origin->kind == SPEC_ASSUMED) {
-            *origin = file_origin(file, 0);
+            *origin = file_origin(file);
         }
     }
-    cluster_spec->setup.options = preset_options(cluster_spec->preset);
+    spec->setup.options = preset_options(spec->preset);
     if ((file || origin->kind != SPEC_ASSUMED) &&
-        !system_resolve_settings(cluster_spec->preset->name, values, &cluster_spec->setup, error))
+        !system_resolve_settings(spec->preset->name, values, &spec->setup, error))
         return false;
-    default_pre_vote(cluster_spec);
-    remove_timers_of_later_versions(raft_of(cluster), &cluster_spec->setup);
+    default_pre_vote(spec);
+    remove_timers_of_later_versions(raft_of(cluster), &spec->setup);
     remove_timers_of_later_versions(raft_of(cluster), &cluster->filed);
     return true;
 }
@@ -248,15 +247,14 @@ void cluster_match_unknown_patch(struct resolved_cluster *cluster,
     struct cluster_spec *spec = &cluster->cluster_spec;
     cJSON *raft = raft_of(cluster);
     struct server_version stated;
-    if (!spec->file || cluster->model_item_count || !version_of_raft(raft_of(other), &stated))
+    if (!spec->file || cluster->models.count || !version_of_raft(raft_of(other), &stated))
         return;
     const char *version = find_matching_version(cluster, stated);
     if (!version)
         return;
     cJSON_DeleteItemFromObjectCaseSensitive(raft, VERSION_KEY);
     json_add(&cluster->deployed, raft, VERSION_KEY, cJSON_CreateString(version), raft);
-    cluster->model_items[cluster->model_item_count++] =
-        str("cluster.raft." VERSION_KEY "=%s", version);
+    strs_add(&cluster->models, str("cluster.raft." VERSION_KEY "=%s", version));
     spec->preset = preset_named_in(raft);
     take_server_version(spec, raft);
     default_pre_vote(spec);
@@ -339,11 +337,12 @@ static void keep_only_group(struct resolved_cluster *cluster, const struct clust
     const struct shape_count *voters = &shape->facts[SHAPE_VOTERS],
                              *smallest = &shape->groups.smallest;
     const struct shape_groups *other = cluster->other ? &cluster->other->groups : NULL;
-    uint64_t size = find_given_size(flags, changes).value;
+    const struct given_size given = find_given_size(flags, changes);
+    uint64_t size = given.value;
     if (size) {
         uint64_t servers = flags->nodes ? flags->nodes : shape_servers(shape)->value;
         spec->nodes = servers ? shape_group_among(shape, size, servers) : size;
-        give_count(cluster, SPEC_VOTERS, SHAPE_VOTERS, find_given_size(flags, changes).key);
+        give_count(cluster, SPEC_VOTERS, SHAPE_VOTERS, given.key);
         if (shape_count_is_known(voters))
             shape_add_overridden(shape, voters->key, short_count(voters->value).text, voters->line);
     } else if (smallest->state) {
@@ -351,7 +350,7 @@ static void keep_only_group(struct resolved_cluster *cluster, const struct clust
             shape_count_is_known(voters))
             spec->origins[SPEC_VOTERS] = origin_of_count(cluster, smallest);
         else if (flags->nodes > smallest->value)
-            spec->origins[SPEC_VOTERS] = file_origin(spec->file, 0);
+            spec->origins[SPEC_VOTERS] = file_origin(spec->file);
         spec->nodes = shape_voters_among(shape, spec->nodes);
         if (*describe_smallest_group(shape))
             spec->origins[SPEC_VOTERS].evidence = describe_smallest_group(shape);
@@ -362,7 +361,7 @@ static void keep_only_group(struct resolved_cluster *cluster, const struct clust
         cluster->is_borrowed[SPEC_VOTERS] = size < spec->nodes;
         spec->nodes = min_u64(size, spec->nodes);
     }
-    if (shape->groups.unknown.state && !find_given_size(flags, changes).value) {
+    if (shape->groups.unknown.state && !given.value) {
         spec->assumed_group = group_size_key_of(spec->preset->name);
         take_unread_fact(spec, SPEC_VOTERS, &shape->groups.unknown,
                          str("--%s", spec->assumed_group));
@@ -373,21 +372,21 @@ static void keep_only_group(struct resolved_cluster *cluster, const struct clust
 static bool choose_voter_count(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                                const struct settings *changes, struct error *error)
 {
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
-    struct spec_origin *origin = &cluster_spec->origins[SPEC_VOTERS];
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &spec->origins[SPEC_VOTERS];
     uint64_t usual = flags->to_edit && !has_brokers(flags) ? 5 : 3;
     if (flags->brokers && flags->preset->voters_are_brokers)
         usual = min_u64(flags->brokers, NODES_MAX);
-    cluster_spec->nodes =
+    spec->nodes =
         choose_size(cluster, SPEC_VOTERS, SHAPE_VOTERS, (struct size_choice){usual, 1, NODES_MAX});
     if (flags->nodes) {
-        cluster_spec->nodes = flags->nodes;
+        spec->nodes = flags->nodes;
         give_count(cluster, SPEC_VOTERS, SHAPE_VOTERS, "--nodes");
     }
-    require_fact(cluster_spec, SPEC_VOTERS, "--nodes");
+    require_fact(spec, SPEC_VOTERS, "--nodes");
     keep_only_group(cluster, flags, changes);
-    return check_count_in_range(origin, cluster_spec->nodes, NODES_MAX,
-                                flags->nodes ? "" : " voters", error);
+    return check_count_in_range(origin, spec->nodes, NODES_MAX, flags->nodes ? "" : " voters",
+                                error);
 }
 
 /* The last voters are the arbiters. */
@@ -409,7 +408,8 @@ static bool take_arbiters(struct cluster_spec *spec, const char *flag, struct er
     return true;
 }
 
-/* Gives the voters the roles that the settings file lists, in order, or those of --arbiters. */
+/* Gives the voters the roles that the settings file lists, in order, unless --arbiters gives
+ * others. */
 static bool choose_voter_roles(struct resolved_cluster *cluster, const char *arbiters,
                                struct error *error)
 {
@@ -429,44 +429,38 @@ static bool choose_voter_roles(struct resolved_cluster *cluster, const char *arb
 }
 
 /* Records the first contradiction, as "PLACE: SUBJECT PROBLEM". */
-static void note_contradiction(struct resolved_cluster *cluster, struct spec_origin origin,
+static void note_contradiction(struct cluster_spec *spec, struct spec_origin origin,
                                const char *subject, const char *problem)
 {
-    struct text *text = &cluster->contradiction;
-    if (text->count)
-        return;
-    text_add(text, "%s: %s %s", spec_origin_text(&origin), str_escaped(subject), problem);
-    cluster->cluster_spec.contradiction = text_of(text);
+    if (!spec->contradiction)
+        spec->contradiction =
+            str("%s: %s %s", spec_origin_text(&origin), str_escaped(subject), problem);
 }
 
 /* Notes a count on which the files disagree. Prefers one that no flag has replaced. */
 static void note_contradicting_counts(struct resolved_cluster *cluster)
 {
-    const struct shape_count *counts = cluster->found.shape.facts;
-    for (size_t part = 0; part < SHAPE_PARTS; part++)
-        if (counts[part].is_contradiction && !cluster->is_replaced[part] && part != SHAPE_COMBINED)
-            note_contradiction(cluster, origin_of_count(cluster, &counts[part]), counts[part].key,
-                               counts[part].why);
-    for (size_t part = 0; part < SHAPE_PARTS && !cluster->contradiction.count; part++) {
-        if (!counts[part].is_contradiction)
-            continue;
-        note_contradiction(cluster, origin_of_count(cluster, &counts[part]), counts[part].key,
-                           counts[part].why);
-        cluster->cluster_spec.flag_overrides_contradiction = true;
-    }
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    for (int settled = 0; settled < 2; settled++)
+        for (size_t part = 0; part < SHAPE_PARTS && !spec->contradiction; part++) {
+            const struct shape_count *count = &cluster->found.shape.facts[part];
+            if (!count->is_contradiction ||
+                settled != (cluster->is_replaced[part] || part == SHAPE_COMBINED))
+                continue;
+            note_contradiction(spec, origin_of_count(cluster, count), count->key, count->why);
+            spec->flag_overrides_contradiction = settled;
+        }
 }
 
 /* Returns `replicas`, capped at the number of brokers. Needing more is a contradiction. */
-static uint64_t fit_to_brokers(struct resolved_cluster *cluster, uint64_t replicas,
+static uint64_t fit_to_brokers(struct cluster_spec *spec, uint64_t replicas,
                                struct spec_origin origin, const char *subject)
 {
-    uint64_t brokers = cluster->cluster_spec.brokers;
-    if (replicas <= brokers)
-        return replicas;
-    const char *problem = str("needs %" PRIu64 " replicas, but the cluster has %s", replicas,
-                              str_counted(brokers, "broker"));
-    note_contradiction(cluster, origin, subject, problem);
-    return brokers;
+    if (replicas > spec->brokers)
+        note_contradiction(spec, origin, subject,
+                           str("needs %" PRIu64 " replicas, but the cluster has %s", replicas,
+                               str_counted(spec->brokers, "broker")));
+    return min_u64(replicas, spec->brokers);
 }
 
 /* Adds declared topics, with the values that they inherit from the brokers. */
@@ -484,7 +478,7 @@ static void add_declared_topic(struct resolved_cluster *cluster, const struct cl
                              0);
         topic.replicas = flags->replicas;
     }
-    topic.replicas = fit_to_brokers(cluster, topic.replicas, topic.origin, subject);
+    topic.replicas = fit_to_brokers(spec, topic.replicas, topic.origin, subject);
     topic.min_isr = declared->min_isr ? declared->min_isr : spec->min_isr;
     if (!declared->min_isr && spec->origins[SPEC_MIN_ISR].kind == SPEC_ASSUMED &&
         topic.replicas < 3)
@@ -549,9 +543,9 @@ static bool choose_replication_factors(struct resolved_cluster *cluster,
         offsets = replicas;
         spec->origins[SPEC_OFFSETS_REPLICAS] = flag_origin("--replicas");
     }
-    spec->replicas = fit_to_brokers(cluster, replicas, spec->origins[SPEC_REPLICAS],
-                                    "default.replication.factor");
-    spec->offsets_replicas = fit_to_brokers(cluster, offsets, spec->origins[SPEC_OFFSETS_REPLICAS],
+    spec->replicas =
+        fit_to_brokers(spec, replicas, spec->origins[SPEC_REPLICAS], "default.replication.factor");
+    spec->offsets_replicas = fit_to_brokers(spec, offsets, spec->origins[SPEC_OFFSETS_REPLICAS],
                                             "offsets.topic.replication.factor");
     spec->min_isr =
         count_from_file_or_default(cluster, SPEC_MIN_ISR, SHAPE_MIN_ISR,
@@ -584,8 +578,8 @@ static uint64_t count_needed_brokers(const struct cluster_shape *shape,
 static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
                                              const struct cluster_flags *flags, struct error *error)
 {
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
-    struct spec_origin *origin = &cluster_spec->origins[SPEC_BROKERS];
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &spec->origins[SPEC_BROKERS];
     const struct shape_count *facts = cluster->found.shape.facts;
     const char *topic_flag = flags->replicas ? "--replicas" : flags->min_isr ? "--min-isr" : NULL;
     if (!has_brokers(flags) && flags->preset->elector)
@@ -594,21 +588,20 @@ static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
         return (!flags->brokers && !topic_flag) ||
                refuse(error, "%s: %s has no partition elector; try --preset kraft",
                       flags->brokers ? "--brokers" : topic_flag, flags->preset->name);
-    cluster_spec->combined =
-        flags->preset->voters_are_brokers ||
-        (shape_count_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value);
+    spec->combined = flags->preset->voters_are_brokers ||
+                     (shape_count_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value);
     uint64_t needed = count_needed_brokers(&cluster->found.shape, flags, 0);
     uint64_t assumed = max_u64(count_needed_brokers(&cluster->found.shape, flags, USUAL_SIZE),
-                               cluster_spec->combined ? cluster_spec->nodes : 1);
-    cluster_spec->brokers = choose_size(cluster, SPEC_BROKERS, SHAPE_BROKERS,
-                                        (struct size_choice){assumed, needed, BROKERS_MAX});
+                               spec->combined ? spec->nodes : 1);
+    spec->brokers = choose_size(cluster, SPEC_BROKERS, SHAPE_BROKERS,
+                                (struct size_choice){assumed, needed, BROKERS_MAX});
     if (flags->brokers) {
-        cluster_spec->brokers = flags->brokers;
+        spec->brokers = flags->brokers;
         give_count(cluster, SPEC_BROKERS, SHAPE_BROKERS, "--brokers");
     } else if (origin->kind == SPEC_ASSUMED && !cluster->is_borrowed[SPEC_BROKERS]) {
         origin->evidence = JOIN("; ", "the fewest that the files allow", origin->evidence);
     }
-    return check_count_in_range(origin, cluster_spec->brokers, BROKERS_MAX, " brokers", error) &&
+    return check_count_in_range(origin, spec->brokers, BROKERS_MAX, " brokers", error) &&
            choose_replication_factors(cluster, flags, error);
 }
 
@@ -662,24 +655,24 @@ static bool resolve_counted_zones(struct cluster_spec *spec, const struct cluste
 static bool resolve_zones(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                           struct error *error)
 {
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
-    cluster_spec->nodes_per_zone = flags->nodes_per_zone;
-    cluster_spec->brokers_per_zone = flags->brokers_per_zone;
-    cluster->is_replaced[SHAPE_ZONES] = has_counts_per_zone(cluster_spec);
-    if (has_counts_per_zone(cluster_spec))
-        return resolve_counted_zones(cluster_spec, flags, error);
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    spec->nodes_per_zone = flags->nodes_per_zone;
+    spec->brokers_per_zone = flags->brokers_per_zone;
+    cluster->is_replaced[SHAPE_ZONES] = has_counts_per_zone(spec);
+    if (has_counts_per_zone(spec))
+        return resolve_counted_zones(spec, flags, error);
     uint64_t most = min_u64(count_all_servers(cluster, flags), ZONES_MAX);
     if (!flags->zones) {
         uint64_t count = count_from_file_or_default(cluster, SPEC_ZONES, SHAPE_ZONES,
                                                     flags->needs_zones ? 3 : 0);
-        zones_set_count(&cluster_spec->zones, min_u64(count, most));
+        zones_set_count(&spec->zones, min_u64(count, most));
         return true;
     }
     give_count(cluster, SPEC_ZONES, SHAPE_ZONES, "--zones");
-    return zones_read(&cluster_spec->zones, flags->zones, error) &&
-           (cluster_spec->zones.count <= most ||
+    return zones_read(&spec->zones, flags->zones, error) &&
+           (spec->zones.count <= most ||
             refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
-                   cluster_spec->zones.count, cluster_spec->nodes));
+                   spec->zones.count, spec->nodes));
 }
 
 /* Returns the origin of the larger of the voters' and the brokers' values. */
@@ -724,31 +717,33 @@ static bool resolve_together(struct resolved_cluster *cluster, const struct clus
                                 count_all_servers(cluster, flags), " (the number of nodes)", error);
 }
 
+static bool read_buckets(const char *file, const char *name, const char **buckets,
+                         struct error *error)
+{
+    struct text text = {0};
+    bool ok = histogram_read(file, &(struct histogram_name){name, false}, &text, error);
+    *buckets = str_take(&text);
+    return ok;
+}
+
 /* Takes the round-trip times from --rtt or --metrics, and the fsync times from --metrics. */
 static bool resolve_latencies(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                               struct error *error)
 {
-    static const struct histogram_name rtt = {HISTOGRAM_RTT, false};
-    static const struct histogram_name fsync = {HISTOGRAM_FSYNC, false};
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct cluster_spec *spec = &cluster->cluster_spec;
     if (flags->metrics && flags->rtt)
         return refuse(error, "expected --rtt or --metrics, got both");
-    if (flags->rtt && !zones_read_rtts(&cluster_spec->zones, flags->rtt, error))
+    if (flags->rtt && !zones_read_rtts(&spec->zones, flags->rtt, error))
         return false;
-    if (cluster_spec->zones.longest_ns)
-        cluster_spec->origins[SPEC_RTT] = flag_origin("--rtt");
+    if (spec->zones.longest_ns)
+        spec->origins[SPEC_RTT] = flag_origin("--rtt");
     else
-        cluster_spec->zones.shortest_ns = cluster_spec->zones.longest_ns = SPEC_DEFAULT_RTT_NS;
+        spec->zones.shortest_ns = spec->zones.longest_ns = SPEC_DEFAULT_RTT_NS;
     if (!flags->metrics)
         return true;
-    if (!histogram_read(flags->metrics, &rtt, &cluster->rtt, error) ||
-        !histogram_read(flags->metrics, &fsync, &cluster->fsync, error))
-        return false;
-    cluster_spec->rtt = text_of(&cluster->rtt);
-    cluster_spec->fsync = text_of(&cluster->fsync);
-    cluster_spec->origins[SPEC_RTT] = cluster_spec->origins[SPEC_DISK] =
-        file_origin(flags->metrics, 0);
-    return true;
+    spec->origins[SPEC_RTT] = spec->origins[SPEC_DISK] = file_origin(flags->metrics);
+    return read_buckets(flags->metrics, HISTOGRAM_RTT, &spec->rtt, error) &&
+           read_buckets(flags->metrics, HISTOGRAM_FSYNC, &spec->fsync, error);
 }
 
 static void resolve_version(struct resolved_cluster *cluster)
@@ -758,7 +753,7 @@ static void resolve_version(struct resolved_cluster *cluster)
     if (cluster->has_given_model)
         *origin = flag_origin("--set");
     else if (cluster->found.has_version)
-        *origin = file_origin(spec->file, 0);
+        *origin = file_origin(spec->file);
     origin->evidence = spec->image && *spec->image ? spec->image : NULL;
     if (origin->kind == SPEC_ASSUMED && !origin->evidence)
         origin->evidence = "the preset's version";
@@ -784,22 +779,22 @@ static void resolve_acks(struct resolved_cluster *cluster, bool to_edit,
     }
 }
 
-bool cluster_resolve_client(struct cluster_spec *cluster_spec, const struct cluster_flags *flags,
+bool cluster_resolve_client(struct cluster_spec *spec, const struct cluster_flags *flags,
                             struct error *error)
 {
     if (!flags->client && !flags->client_timeout_ns)
         return true;
     const char *flag = flags->client ? "--client" : "--client-timeout";
-    if (cluster_spec->brokers)
+    if (spec->brokers)
         return refuse(error,
                       "%s does not apply to brokers; change the scenario's producer with --set "
                       "'clients[0].produce.give_up=TIME'",
                       flag);
-    cluster_spec->origins[SPEC_CLIENT] = flag_origin(flag);
-    cluster_spec->client_timeout_ns = flags->client_timeout_ns;
+    spec->origins[SPEC_CLIENT] = flag_origin(flag);
+    spec->client_timeout_ns = flags->client_timeout_ns;
     for (uint32_t i = 0; flags->client && client_routing_names[i]; i++)
         if (strcmp(flags->client, client_routing_names[i]) == 0) {
-            cluster_spec->client = (enum client_routing)i;
+            spec->client = (enum client_routing)i;
             return true;
         }
     return !flags->client ||
@@ -807,70 +802,62 @@ bool cluster_resolve_client(struct cluster_spec *cluster_spec, const struct clus
                   flags->client);
 }
 
-/* A scenario that runs a library has no usual client, so the client must be named. Without
- * --client it follows the leader, because the library's followers may refuse writes. */
-static void name_client_for_library(struct cluster_spec *cluster_spec,
-                                    const struct cluster_flags *flags)
-{
-    if (cluster_spec->brokers || cluster_spec->client)
-        return;
-    cluster_spec->client = flags->client
-                               ? usual_client_routing(usual_client_of(cluster_spec->preset->name),
-                                                      cluster_spec->setup.options.host.refuses)
-                               : ROUTING_LEADER;
-}
-
-static void append_flag_if_given(struct text *text, const char *name, const char *value)
+static void append_flag(struct cluster_spec *spec, const char *name, const char *value)
 {
     if (value)
-        text_add(text, " --%s %s", name, str_shell(value));
+        spec->flags = str("%s --%s %s", spec->flags, name, str_shell(value));
 }
 
-/* Builds the command-line flags that reproduce this cluster. Includes --nodes even if the number
- * was only a default, because `raftsim new` has a different default. */
-static void build_reproducing_flags(struct resolved_cluster *cluster,
-                                    const struct cluster_flags *flags,
-                                    const struct settings *changes)
+/* A scenario that runs a library has no usual client, so the client must be named. Without
+ * --client it follows the leader, because the library's followers may refuse writes. */
+static void name_client(struct cluster_spec *spec, bool has_library, bool has_flag)
 {
-    const struct cluster_spec *cluster_spec = &cluster->cluster_spec;
-    struct text *text = &cluster->flags;
-    append_flag_if_given(text, "preset", cluster_spec->named->name);
-    append_flag_if_given(text, "settings", cluster_spec->file);
+    if (has_library && !spec->brokers && !spec->client)
+        spec->client = has_flag ? client_routing_of_spec(spec) : ROUTING_LEADER;
+    if (spec->client)
+        append_flag(spec, "client", client_routing_names[spec->client]);
+}
+
+/* Lists the flags that reproduce this cluster's files and sizes. Includes --nodes even if the
+ * number was only a default, because `raftsim new` has a different default. */
+static void list_reproducing_flags(struct resolved_cluster *cluster,
+                                   const struct cluster_flags *flags,
+                                   const struct settings *changes)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    spec->flags = "";
+    append_flag(spec, "preset", spec->named->name);
+    append_flag(spec, "settings", spec->file);
     for (const char *const *more = flags->more_files; more && *more; more++)
-        append_flag_if_given(text, "settings", *more);
+        append_flag(spec, "settings", *more);
+    for (size_t i = 0; i < cluster->models.count; i++)
+        append_flag(spec, "set", cluster->models.items[i]);
     const struct given_size size = find_given_size(flags, changes);
     bool counts_servers =
         flags->nodes && (size.value || cluster->found.shape.groups.smallest.state);
-    for (uint32_t i = 0; i < cluster->model_item_count; i++)
-        append_flag_if_given(text, "set", cluster->model_items[i]);
     if (flags->nodes || cluster->is_borrowed[SPEC_VOTERS] ||
-        (!cluster_spec->brokers && cluster_spec->origins[SPEC_VOTERS].kind == SPEC_ASSUMED))
-        text_add(text, " --nodes %s",
-                 zone_counts_text(&flags->nodes_per_zone,
-                                  counts_servers ? flags->nodes : cluster_spec->nodes));
-    if (size.value)
-        text_add(text, " --%s %" PRIu64, size.key, size.value);
+        (!spec->brokers && spec->origins[SPEC_VOTERS].kind == SPEC_ASSUMED))
+        append_flag(
+            spec, "nodes",
+            zone_counts_text(&flags->nodes_per_zone, counts_servers ? flags->nodes : spec->nodes));
+    append_flag(spec, size.key, count_or_null(size.value));
     if (flags->brokers || cluster->is_borrowed[SPEC_BROKERS])
-        text_add(text, " --brokers %s",
-                 zone_counts_text(&flags->brokers_per_zone, cluster_spec->brokers));
+        append_flag(spec, "brokers", zone_counts_text(&flags->brokers_per_zone, spec->brokers));
     if (flags->replicas || cluster->is_borrowed[SPEC_REPLICAS])
-        text_add(text, " --replicas %" PRIu64, cluster_spec->replicas);
-    if (flags->min_isr)
-        text_add(text, " --min-isr %" PRIu64, flags->min_isr);
-    if (flags->together)
-        text_add(text, " --together %" PRIu64, flags->together);
-    append_flag_if_given(text, "arbiters", flags->arbiters);
-    append_flag_if_given(text, "storage", flags->storage);
-    append_flag_if_given(text, "zones", flags->zones);
-    append_flag_if_given(text, "rtt", flags->rtt);
-    append_flag_if_given(text, "metrics", flags->metrics);
-    if (cluster_spec->client)
-        append_flag_if_given(text, "client", client_routing_names[cluster_spec->client]);
+        append_flag(spec, "replicas", str("%" PRIu64, spec->replicas));
+    append_flag(spec, "min-isr", count_or_null(flags->min_isr));
+    append_flag(spec, "together", count_or_null(flags->together));
+    append_flag(spec, "arbiters", flags->arbiters);
+    append_flag(spec, "storage", flags->storage);
+    append_flag(spec, "zones", flags->zones);
+    append_flag(spec, "rtt", flags->rtt);
+    append_flag(spec, "metrics", flags->metrics);
+    name_client(spec, cluster->beside_library || (changes && settings_have_backend(changes)),
+                flags->client);
     if (flags->client_timeout_ns)
-        text_add(text, " --client-timeout %s", duration_write(flags->client_timeout_ns).text);
+        append_flag(spec, "client-timeout", duration_write(flags->client_timeout_ns).text);
     for (size_t i = 0; i < system_setting_count(); i++)
-        append_flag_if_given(text, system_setting_name(cluster_spec->named->name, i),
-                             flags->own[i]);
+        append_flag(spec, system_setting_name(spec->named->name, i), flags->own[i]);
 }
 
 /* Copies the --objective flags among the scenario overrides, `changes`, into the cluster's
@@ -878,47 +865,43 @@ static void build_reproducing_flags(struct resolved_cluster *cluster,
 static bool resolve_objectives(struct resolved_cluster *cluster, const struct settings *changes,
                                struct error *error)
 {
-    struct settings objectives = {.items = cluster->objective_items};
-    for (uint32_t i = 0; changes && i < changes->count && objectives.count < OBJECTIVES_MAX; i++)
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    struct strs items = {0};
+    for (uint32_t i = 0; changes && i < changes->count && items.count < OBJECTIVES_MAX; i++)
         if (starts_with(changes->items[i], SETTING_OBJECTIVE))
-            cluster->objective_items[objectives.count++] = changes->items[i];
+            strs_add(&items, changes->items[i]);
+    const struct settings objectives = {(uint32_t)items.count, items.items};
     must(json_open(&cluster->objectives, "new", "{}", 2, error));
     if (!settings_apply(&cluster->objectives, &objectives, error))
         return false;
-    cluster->cluster_spec.objectives = json_member(cluster->objectives.root, "objectives");
-    text_add(&cluster->flags, "%s", settings_flags(&objectives));
+    spec->objectives = json_member(cluster->objectives.root, "objectives");
+    spec->flags = str("%s%s", spec->flags, settings_flags(&objectives));
     return true;
 }
 
 bool cluster_resolve_facts(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                            const struct settings *changes, struct error *error)
 {
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct cluster_spec *spec = &cluster->cluster_spec;
     if (!choose_voter_count(cluster, flags, changes, error) ||
         !choose_voter_roles(cluster, flags->arbiters, error) ||
         !choose_broker_and_replica_counts(cluster, flags, error) ||
         !resolve_zones(cluster, flags, error) || !resolve_latencies(cluster, flags, error) ||
         !resolve_storage(cluster, flags->storage, error) ||
-        !resolve_together(cluster, flags, error) ||
-        !cluster_resolve_client(cluster_spec, flags, error))
+        !resolve_together(cluster, flags, error) || !cluster_resolve_client(spec, flags, error))
         return false;
     /* A group is spread over at most as many zones as it has voters. */
-    if (has_counts_per_zone(cluster_spec))
-        measure_zones_in_use(cluster_spec);
+    if (has_counts_per_zone(spec))
+        measure_zones_in_use(spec);
     else
-        cluster_spec->zones.count =
-            min_u64(cluster_spec->zones.count, max_u64(cluster_spec->nodes, cluster_spec->brokers));
-    if (cluster->beside_library || (changes && settings_have_backend(changes)))
-        name_client_for_library(cluster_spec, flags);
-    cluster->found.shape.facts[SHAPE_VOTERS].simulated = (uint32_t)cluster_spec->nodes;
-    cluster->found.shape.facts[SHAPE_BROKERS].simulated = (uint32_t)cluster_spec->brokers;
+        spec->zones.count = min_u64(spec->zones.count, max_u64(spec->nodes, spec->brokers));
+    cluster->found.shape.facts[SHAPE_VOTERS].simulated = (uint32_t)spec->nodes;
+    cluster->found.shape.facts[SHAPE_BROKERS].simulated = (uint32_t)spec->brokers;
     resolve_version(cluster);
     resolve_acks(cluster, flags->to_edit, changes);
     note_contradicting_counts(cluster);
-    build_reproducing_flags(cluster, flags, changes);
-    bool ok = resolve_objectives(cluster, changes, error);
-    cluster_spec->flags = text_of(&cluster->flags);
-    return ok;
+    list_reproducing_flags(cluster, flags, changes);
+    return resolve_objectives(cluster, changes, error);
 }
 
 bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct cluster_flags *flags,
@@ -932,14 +915,8 @@ bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct c
 bool cluster_resolve_request(struct resolved_cluster *cluster, const struct settings *changes,
                              struct error *error)
 {
-    struct cluster_spec *spec = &cluster->cluster_spec;
-    if (settings_have_backend(changes))
-        name_client_for_library(spec, &(struct cluster_flags){0});
-    if (spec->client)
-        append_flag_if_given(&cluster->flags, "client", client_routing_names[spec->client]);
-    bool ok = resolve_objectives(cluster, changes, error);
-    spec->flags = text_of(&cluster->flags);
-    return ok;
+    name_client(&cluster->cluster_spec, settings_have_backend(changes), false);
+    return resolve_objectives(cluster, changes, error);
 }
 
 void resolved_cluster_close(struct resolved_cluster *cluster)
@@ -948,8 +925,4 @@ void resolved_cluster_close(struct resolved_cluster *cluster)
     json_close(&cluster->deployed);
     json_close(&cluster->objectives);
     deployed_file_close(&cluster->found);
-    text_close(&cluster->rtt);
-    text_close(&cluster->fsync);
-    text_close(&cluster->flags);
-    text_close(&cluster->contradiction);
 }

@@ -33,13 +33,14 @@ holds "  which is nowhere markup" page_lacks etcd/index.html "<i>"
 holds "  brokers and controllers are drawn apart" page_has etcd/index.html \
     "2 brokers and 1 controller in a; 2 brokers and 1 controller in b; 1 controller in c."
 holds "  a caption has the replicas and min ISR" page_has etcd/index.html "<p>4 replicas, min ISR 2</p>"
-expect "a design in one of three sites gets a page" 0 designs "${world[@]}" --nodes 3+0+0 --nodes 1+1+1 --only two-nodes --quick \
+expect "a design in one of three sites gets a page" 0 designs "${world[@]}" --nodes 3+0+0 --nodes 1+1+1 --only two-nodes \
     --out "$folder/one"
+holds "  which gives the default number of runs" page_has one/index.html "with 25 runs per tested fault"
 holds "  whose round trip names that site" page_has one/index.html "<p>Round trip within us: 0.5 ms.</p>"
 
 expect "designs that differ in several ways get a page" 0 designs --preset kraft --brokers 3 --replicas 3 --min-isr 2 \
     --brokers 4 --replicas 2 --min-isr 1 --only crash --runs 1 --out "$folder/several"
-holds "  whose findings name all that differs" page_has several/index.html "<p>4 brokers (RF 2, min ISR 1) "
+holds "  whose findings name all that differs" page_has several/index.html "differ in their brokers, replicas and min ISR, so"
 
 expect "designs with untested faults get a page" 0 designs --preset rabbitmq --zones us,eu,ap --nodes 2+2+1 --nodes 2+1 \
     --only crash,pause,maintenance,site:us --runs 1 --out "$folder/gaps"

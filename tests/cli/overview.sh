@@ -17,7 +17,7 @@ write_scenario '=<b>' '"seed": 2'
 plan suite/wrong '{"nodes": 3}'
 
 expect "a suite as JSON has its exit status" 2 "$program" test "$folder/suite" --format json --out "$folder/page" \
-    --summary "$folder/summary.md"
+    --skip standard-faults --summary "$folder/summary.md"
 without_folders() { sed 's|[^" ]*/||g' "$1"; }
 holds "  and equals the file beside the page" cmp <(without_folders "$folder/out") <(without_folders "$folder/page/results.json")
 holds "  which does not reveal the user's folders" test "$(cat "$folder"/page/results.{json,csv} | grep -cF "$folder/")" = 0
@@ -59,7 +59,7 @@ expect "too few runs" 6 "$program" test scenarios/leader-crash.json --runs 3 --f
 holds "  are not called a failure" jq -e '.judgement | .word == "UNDECIDED" and (.reason | test("p99 .* needs 368 runs"))' "$folder/out"
 holds "  and a page without links mentions none" test "$(grep -c "underlined verdict" "$folder/few/index.html")" = 0
 
-expect "the CSV" 2 "$program" test "$folder/suite" --format csv
+expect "the CSV" 2 "$program" test "$folder/suite" --skip standard-faults --format csv
 holds "  has a row for each scenario" test "$(wc -l <"$folder/out")" = 6
 holds "  and no formula" said "^'=<b>,passed,green,"
 expect "the table for a terminal" 0 "$program" test "$folder/suite/good.json" --format table

@@ -5,10 +5,7 @@
 
 #include "sim/cli/cluster_flags.h"
 #include "sim/scenario/settings.h"
-#include "sim/study/standard/files.h"
 #include "sim/study/standard/parts.h"
-#include "sim/study/standard/print.h"
-#include "sim/study/standard/run.h"
 #include "tests/unit/unit.h"
 
 #define ETCD "etcd-3.6"
@@ -670,14 +667,10 @@ TEST(the_printed_timers_are_those_of_the_preset_unless_a_library_declares_its_ow
     } rows[] = {{0, "the defaults of " ETCD}, {50 * NS_PER_MS, "as the library declares"}};
     for (size_t i = 0; i < countof(rows); i++) {
         struct opened *test = open_default(ETCD, NULL);
-        struct spec_value properties[SPEC_PROPERTIES];
-        const char *timers = "";
         test->standard.rows->scenario.nodes[1].backend.declared.heartbeat_ns =
             rows[i].declared_heartbeat_ns;
-        for (size_t at = list_tested_properties(&test->standard, properties); at-- > 0;)
-            if (properties[at].property == SPEC_TIMERS)
-                timers = properties[at].value;
-        ck_assert_str_eq(timers, rows[i].timers);
+        const struct spec_values all = list_tested_properties(&test->standard);
+        ck_assert_str_eq(all.of[SPEC_TIMERS].value, rows[i].timers);
         close_test(test);
     }
 }

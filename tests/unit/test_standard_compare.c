@@ -6,7 +6,7 @@
 
 #include "sim/cli/cluster_flags.h"
 #include "sim/study/baseline/baseline.h"
-#include "sim/study/standard/files.h"
+#include "sim/study/standard/compare.h"
 #include "tests/unit/unit.h"
 
 /* ---- two clusters, on a few seeds ---- */
@@ -136,7 +136,7 @@ static const char *junit_head_of(const struct fault_comparison *all)
     char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
-    struct study_table table = fault_comparison_table(all);
+    struct study_table table = standard_faults_table(all->b);
     table_write_junit(&table, "", (struct junit_times){0}, out);
     fclose(out);
     const char *head = str("%.300s", text);

@@ -41,78 +41,78 @@ static const struct flag flags[] = {
     {0},
 };
 
-/* What the user should know before the first run. */
+static void print_note(const char *words)
+{
+    if (words && *words)
+        fprintf(stderr, "raftsim new: %s\n", words);
+}
+
+/* Prints what the user should know before the first run. */
 static void print_notes(const struct cluster_spec *given, const struct cluster_fault *row)
 {
-    const char *newer = preset_alias_describe_newer(given->alias);
-    if (*newer)
-        fprintf(stderr, "raftsim new: %s\n", newer);
-    uint64_t lost = count_voters_in_zone(given, row->instance);
-    if (starts_with(row->name, "zone") && row->loses_quorum)
-        fprintf(stderr,
-                "raftsim new: zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
-                "The run will fail: each zone must hold fewer than half of the voters.\n",
-                given->zones.names[row->instance], lost,
-                short_counted(count_spec_voters(given), "voter").text);
+    print_note(preset_alias_describe_newer(given->alias));
+    print_note(IF(starts_with(row->name, "zone") && row->loses_quorum,
+                  "zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
+                  "The run will fail: each zone must hold fewer than half of the voters.",
+                  given->zones.names[row->instance], count_voters_in_zone(given, row->instance),
+                  str_counted(count_spec_voters(given), "voter")));
     bool stops_voter =
         strcmp(row->name, "rolling-restart") == 0 ||
         (strcmp(row->name, "crash") == 0 && !given->brokers && !given->changes.count);
     if (stops_voter && given->nodes < 3)
-        fprintf(stderr,
-                "raftsim new: with fewer than 3 voters, no quorum is left while one is down.\n"
-                "Such a cluster cannot fail over: it waits until that voter is back.\n");
-    const char *majority = describe_majority_writes(given);
-    if (*majority)
-        fprintf(stderr, "raftsim new: %s\n", majority);
+        print_note("with fewer than 3 voters, no quorum is left while one is down.\n"
+                   "Such a cluster cannot fail over: it waits until that voter is back.");
+    print_note(describe_majority_writes(given));
     const struct raft_options *options = &given->setup.options.raft;
     uint64_t timeout_ns = raft_longest_timeout(options) * timer_unit_ns(options);
     if (given->zones.longest_ns >= 60 * NS_PER_S)
-        fprintf(stderr,
-                "raftsim new: --rtt is %s; for milliseconds, write a time as in 30ms.\n"
-                "On such a slow network, connections time out and each run takes seconds.\n",
-                short_duration(given->zones.longest_ns).text);
+        print_note(str("--rtt is %s; for milliseconds, write a time as in 30ms.\n"
+                       "On such a slow network, connections time out and each run takes seconds.",
+                       str_duration(given->zones.longest_ns)));
     else if (given->zones.longest_ns >= timeout_ns / 2)
-        fprintf(stderr,
-                "raftsim new: --rtt is %s, but the election timeout is at most %s.\n"
-                "This cluster may never elect a leader; `raftsim tune` recommends a timeout.\n",
-                short_duration(given->zones.longest_ns).text, short_duration(timeout_ns).text);
+        print_note(
+            str("--rtt is %s, but the election timeout is at most %s.\n"
+                "This cluster may never elect a leader; `raftsim tune` recommends a timeout.",
+                str_duration(given->zones.longest_ns), str_duration(timeout_ns)));
     uint64_t limit_ns = suggested_failover_limit_ns(given, row);
-    if (limit_ns > 60 * NS_PER_S)
-        fprintf(stderr,
-                "raftsim new: with these timeouts, the objectives allow a failover of %s.\n"
-                "Edit \"objectives\" to say how long your clients can wait.\n",
-                short_span(limit_ns).text);
-    if (given->changes.count && !given->changes.over_ns)
-        fprintf(
-            stderr,
-            "raftsim new: the metrics show %s leader change%s, but not over what period.\n"
-            "Save the whole page with `curl -si`, or set measured.over to the member's uptime.\n",
-            short_count(given->changes.count).text, given->changes.count == 1 ? "" : "s");
+    print_note(IF(limit_ns > 60 * NS_PER_S,
+                  "with these timeouts, the objectives allow a failover of %s.\n"
+                  "Edit \"objectives\" to say how long your clients can wait.",
+                  str_span(limit_ns)));
+    print_note(
+        IF(given->changes.count && !given->changes.over_ns,
+           "the metrics show %s, but not over what period.\n"
+           "Save the whole page with `curl -si`, or set measured.over to the member's uptime.",
+           str_counted(given->changes.count, "leader change")));
 }
 
-static bool follow_file(struct cluster_spec *cluster_spec, const struct cluster_flags *given,
+static bool follow_file(struct resolved_cluster *cluster, const struct cluster_flags *given,
                         struct error *error)
 {
-    if (!cluster_spec->file || input_is_stream(cluster_spec->file))
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    if (*given->more_files)
+        return refuse(error, "--follow takes one --settings; put the files into a folder");
+    if (cluster->models.count)
+        return refuse(error,
+                      "--follow: the file's image selects the model; pass --set to each run");
+    if (!spec->file || input_is_stream(spec->file))
         return refuse(error, "--follow needs --settings with a file that can be read again");
-    if (cluster_spec->origins[SPEC_TIMERS].kind == SPEC_FROM_FLAG || given->group_size.value)
+    if (spec->origins[SPEC_TIMERS].kind == SPEC_FROM_FLAG || given->group_size.value)
         return refuse(error, "--follow: put the system's own flags into the settings file");
-    cluster_spec->follows = true;
+    spec->follows = true;
     return true;
 }
 
 static void print_settings_note(const struct cluster_spec *cluster_spec,
                                 const struct cluster_fault *row)
 {
-    fprintf(stderr, "raftsim new: settings from %s\n", cluster_spec->settings_read);
+    print_note(str("settings from %s", cluster_spec->settings_read));
     struct doc doc = doc_terminal();
     print_table_of_facts(cluster_spec, &doc);
     doc_write(&doc, stderr);
-    if (cluster_spec->contradiction)
-        fprintf(stderr, "raftsim new: %s\n", cluster_spec->contradiction);
+    print_note(cluster_spec->contradiction);
     const char *unknown = describe_unknown_facts(cluster_spec, NULL);
-    if (*unknown)
-        fprintf(stderr, "raftsim new: assumed what the settings do not give: %s.\n", unknown);
+    print_note(IF(*unknown, "assumed what the settings do not give: %s.", unknown));
     if (!cluster_spec->follows) {
         fputs("The values were copied: the scenario does not read that file again.\n"
               "To refer to the file instead, add --follow.\n",
@@ -230,13 +230,9 @@ static int make_new(int argc, char **argv)
     struct resolved_cluster cluster;
     bool ok =
         cluster_resolve_from_flags(&cluster, &given.cluster, settings_flag_file(&given.settings),
-                                   &given.settings.settings, &error);
-    if (ok && given.follow && *given.settings.more_files)
-        ok = refuse(&error, "--follow takes one --settings; put the files into a folder");
-    if (ok && given.follow && cluster.model_item_count)
-        ok = refuse(&error, "--follow: the file's image selects the model; pass --set to each run");
-    ok = ok && (!given.follow || follow_file(&cluster.cluster_spec, &given.cluster, &error)) &&
-         print_scenario(&given, &cluster.cluster_spec, &error);
+                                   &given.settings.settings, &error) &&
+        (!given.follow || follow_file(&cluster, &given.cluster, &error)) &&
+        print_scenario(&given, &cluster.cluster_spec, &error);
     resolved_cluster_close(&cluster);
     return ok ? STATUS_HELD : command_fail("new", STATUS_USAGE, error.text);
 }

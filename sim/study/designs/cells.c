@@ -7,7 +7,6 @@
 #include "sim/base/statistics.h"
 #include "sim/show/objectives.h"
 #include "sim/study/designs/parts.h"
-#include "sim/study/standard/run.h"
 
 enum { SITE_NAME_IN_CELL_MAX = 8 };
 
@@ -40,10 +39,7 @@ static double median_ms(uint64_t *times_ns, size_t count)
 
 static uint64_t count_zones(uint32_t zones)
 {
-    uint64_t count = 0;
-    for (; zones; zones &= zones - 1)
-        count++;
-    return count;
+    return (uint64_t)__builtin_popcount(zones);
 }
 
 static bool is_worse_sample(const struct fault_sample *one, const struct fault_sample *other)
@@ -73,14 +69,14 @@ static const char *words_of_cell(const struct design_cell *cell, const struct cl
                                  uint32_t zones_down)
 {
     if (cell->state == CELL_SERVES)
-        return str("%s%s", wait_text(cell->wait_ms), cell->lacks_controller ? "*" : "");
+        return str("%s%s", wait_text(cell->wait_ms), cell->worst.lacks_controller ? "*" : "");
     if (cell->state == CELL_SITES_DOWN)
         return str("%s DOWN", name_sites_down(cell, cluster, zones_down));
     if (cell->state == CELL_DOWN)
         return str("DOWN%s", IF(cell->bad_runs < cell->runs, " in %" PRIu64 "/%" PRIu64,
                                 cell->bad_runs, cell->runs));
     if (cell->state == CELL_LOSES_DATA)
-        return cell->is_unsafe ? "UNSAFE" : "LOSES DATA";
+        return cell->worst.is_unsafe ? "UNSAFE" : "LOSES DATA";
     return "?";
 }
 
@@ -116,16 +112,9 @@ static struct design_cell cell_of_trial(struct design_comparison *all,
         worst = is_worse_sample(one, worst) ? one : worst;
     struct design_cell cell = {.state = worst->state,
                                .wait_ms = NAN,
-                               .worst_wait_ms = worst->wait_ms,
+                               .worst = *worst,
                                .sites_down = count_zones(worst->zones_down),
-                               .lacks_controller = worst->lacks_controller,
-                               .only_consumers = worst->only_consumers,
-                               .is_unsafe = worst->is_unsafe,
-                               .fault_name = trial->row->fault.name,
-                               .fault_title = trial->row->fault.title,
-                               .changes = &trial->row->changes,
-                               .scenario = &trial->row->scenario,
-                               .scenario_text = text_of(&trial->row->text),
+                               .tested = trial->row,
                                .worst_seed = all->request.first_seed + (uint64_t)(worst - samples)};
     uint64_t *waits_ns = allocate(trial->runs, sizeof *waits_ns);
     uint32_t zones_down = 0;
@@ -150,12 +139,13 @@ static struct design_cell cell_of_trial(struct design_comparison *all,
         cell.wait_ms = median_ms(waits_ns, cell.runs);
     free(waits_ns);
     cell.words = words_of_cell(&cell, trial->cluster, zones_down);
-    cell.command = explain_pipeline(&all->standards[trial->design], trial->row, cell.worst_seed);
+    cell.command =
+        explain_pipeline(&all->designs[trial->design].standard, trial->row, cell.worst_seed);
     if (worst->is_wrong_model)
         cell.note = "The design has topics or roles that its system lacks.";
     else if (cell.state == CELL_UNKNOWN)
         cell.note = cell.runs < trial->runs ? "Not all runs were made." : "A run was undecided.";
-    else if (cell.lacks_controller)
+    else if (cell.worst.lacks_controller)
         cell.note = "Writes go on, but no broker can be replaced.";
     return cell;
 }
@@ -209,22 +199,16 @@ static struct design_row *row_of_fault(struct design_comparison *all,
     return row;
 }
 
-/* Returns a number that orders the faults of one kind as the comparison orders its sites. */
-static size_t place_of_fault(const struct design_comparison *all,
-                             const struct cluster_spec *cluster, const struct cluster_fault *fault)
-{
-    if (fault->kind != FAULT_OF_SITE && fault->kind != FAULT_BETWEEN_SITES)
-        return 0;
-    return site_of_zone(all, cluster, fault->instance);
-}
-
+/* The faults of sites are ordered as the comparison orders its sites. The others have place 0. */
 static void add_rows_at(struct design_comparison *all, enum fault_kind kind, size_t place)
 {
+    bool is_of_sites = kind == FAULT_OF_SITE || kind == FAULT_BETWEEN_SITES;
     for (size_t i = 0; i < all->count; i++) {
-        const struct standard *standard = &all->standards[i];
+        const struct standard *standard = &all->designs[i].standard;
         for (const struct standard_row *row = standard->rows; row < standard->end; row++)
             if (row->fault.kind == kind && !row->skipped &&
-                place_of_fault(all, standard->cluster, &row->fault) == place)
+                place ==
+                    (is_of_sites ? site_of_zone(all, standard->cluster, row->fault.instance) : 0))
                 row_of_fault(all, standard->cluster, &row->fault)->cells[i] = cell_of_row(all, row);
     }
 }

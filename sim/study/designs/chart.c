@@ -1,22 +1,14 @@
-#include "sim/study/designs/chart.h"
-
+/* Draws the chart of the designs' write latency. */
 #include <math.h>
 
 #include "sim/study/compare/limit_charts.h"
+#include "sim/study/designs/parts.h"
 
 enum { LANE_PIXELS = 24, BAR_PIXELS = 46, NAME_COLUMNS = 16 };
 
-static size_t count_measured(const struct design_comparison *all, size_t site)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < all->count; i++)
-        count += all->designs[i].latencies[site].measured;
-    return count;
-}
-
 static const char *fill_bars(const struct design_comparison *all, struct diagram *diagram)
 {
-    size_t lanes = count_measured(all, 0);
+    size_t lanes = count_designs_with_client(all, 0);
     diagram->y.to = (double)lanes;
     diagram->height = (uint32_t)lanes * BAR_PIXELS;
     for (const struct design *design = all->designs; design < all->designs + all->count; design++)
@@ -58,9 +50,7 @@ static double longest_ms(const struct design_comparison *all)
 {
     double longest = 0;
     for (size_t i = 0; i < all->count; i++)
-        for (size_t site = 0; site < all->site_count; site++)
-            if (all->designs[i].latencies[site].measured)
-                longest = fmax(longest, all->designs[i].latencies[site].worst_ms);
+        longest = fmax(longest, latency_from_any_site(all, i).worst_ms);
     return longest;
 }
 
@@ -91,7 +81,7 @@ static const char *fill_lanes(const struct design_comparison *all, struct diagra
     lanes.ranges = diagram->series;
     lanes.dots = diagram->series + 1;
     for (size_t site = 0; site < all->site_count; site++) {
-        if (!count_measured(all, site))
+        if (!count_designs_with_client(all, site))
             continue;
         lanes.y -= lanes.y < 0 ? 1.4 : .6;
         series_add_label(lanes.headings, (double[]){0, lanes.y},

@@ -3,11 +3,7 @@
 #ifndef SIM_STUDY_DESIGNS_DESIGNS_H
 #define SIM_STUDY_DESIGNS_DESIGNS_H
 
-#include "sim/base/selection.h"
-#include "sim/base/str.h"
-#include "sim/observe/run/objective.h"
-#include "sim/observe/run/state.h"
-#include "sim/study/starter/starter.h"
+#include "sim/study/standard/standard.h"
 
 enum { DESIGNS_MAX = 6, DESIGN_SEEDS = 25, DESIGN_SEEDS_MAX = 10000 };
 
@@ -27,6 +23,7 @@ struct design {
     struct write_latency latencies[ZONES_MAX]; /* indexed like the sites of the comparison */
     /* With --objective: the titles of the faults under which it misses one, or cannot tell. */
     struct strs missed, undecided;
+    struct standard standard; /* private: the scenarios that its cells point to */
 };
 
 /* States are ordered from the best to the worst. A cell has the worst state of its runs. */
@@ -37,6 +34,18 @@ enum cell_state {
     CELL_SITES_DOWN, /* the clients of some sites cannot write until the repair */
     CELL_DOWN,       /* no client can write until the repair */
     CELL_LOSES_DATA
+};
+
+/* What one run of a fault shows. */
+struct fault_sample {
+    enum cell_state state;
+    uint32_t zones_down;   /* for CELL_SITES_DOWN, a bit for each of the design's zones */
+    bool lacks_controller; /* writes go on, but no broker can be replaced until the repair */
+    bool only_consumers;   /* it is down only for consumer groups, which cannot commit */
+    bool is_unsafe;        /* it violated safety, which counts as lost data */
+    bool has_stuck_client; /* it waited for the repair, although all partitions worked */
+    bool is_wrong_model, done;
+    double wait_ms, failed_share;
 };
 
 /* What one fault does to one design. An absent cell has only `state`, `words` and `note`. */
@@ -52,18 +61,13 @@ struct design_cell {
     uint64_t runs, bad_runs; /* `bad_runs` have `state`, if that is worse than CELL_SERVES */
     uint64_t sites_down;     /* the most sites that one run left without writes */
     uint64_t stuck_runs;     /* a client waited for the repair, although all partitions worked */
-    bool lacks_controller;   /* writes go on, but no broker can be replaced until the repair */
-    bool only_consumers;     /* it is down only for consumer groups, which cannot commit */
-    bool is_unsafe;          /* a run violated safety, which counts as lost data */
     /* The worst run. The cell of a folded row shares these with the worst of its faults. */
-    const char *fault_name, *fault_title;
-    const struct settings *changes;  /* those of the design that apply to this fault */
-    const struct scenario *scenario; /* with these changes */
-    const char *scenario_text;       /* without them */
+    const struct standard_row *tested; /* NULL if the fault was not run */
     uint64_t worst_seed;
-    double worst_wait_ms;
+    struct fault_sample worst;
     const char *worst_sites; /* the sites that it left without writes, such as "eu and ap" */
     const char *command;     /* the shell command that explains that run */
+    const char *page;        /* the address of its picture; NULL unless it has been written */
 };
 
 struct design_row {
@@ -77,23 +81,15 @@ struct design_row {
     bool only_informs;       /* no objective covers it, and `test` does not run it */
 };
 
-/* A line above the faults, such as "machines" or "replicas, min ISR". */
+/* A line with a text for each design, such as "machines" or "replicas, min ISR". */
 struct design_fact {
     const char *name; /* for JSON and CSV */
     const char *title;
     const char *values[DESIGNS_MAX];
 };
 
-/* What the user asked for, apart from the designs. */
-struct designs_request {
-    const char *program;
-    const struct selection *selection;
-    uint64_t first_seed, runs;
-    uint32_t jobs;
-};
-
 struct design_comparison {
-    struct designs_request request;
+    struct standard_request request;    /* without `settings`, which each design has */
     struct design designs[DESIGNS_MAX]; /* in the order in which they were given */
     size_t count;
     /* The sites of all designs, by name. There is one, named "", if no design has zones. */
@@ -117,9 +113,7 @@ struct design_comparison {
     bool complete; /* every run was made */
     bool crashed;  /* raftsim itself did, on some seed */
 
-    /* Private: the scenarios that the cells point to, and their runs. */
-    struct standard *standards; /* one for each design */
-    struct design_trial *trials;
+    struct design_trial *trials; /* private */
     size_t trial_count;
 };
 
@@ -134,5 +128,15 @@ void designs_run(struct design_comparison *all);
 void designs_close(struct design_comparison *all);
 /* Returns the verdict that gives the exit status. Only objectives can make it other than a pass. */
 enum verdict designs_gate(const struct design_comparison *all);
+
+void designs_print(const void *all, struct doc *doc);
+/* Prints the table with every fault. An absent cell is empty, because a spreadsheet would read "-"
+ * as a formula. */
+void designs_print_csv(const void *all, FILE *out);
+/* The caller owns the result. */
+struct cJSON *designs_to_json(const void *all);
+struct study_table table_of_designs(const struct design_comparison *all);
+void designs_declare_files(struct out_folder *folder);
+void designs_write_page(const void *all, struct site *site);
 
 #endif

@@ -1,10 +1,12 @@
-#include "sim/study/designs/drawing.h"
-
+/* Draws where a design's machines stand, and the round trips between its sites. The drawing is read
+ * from the design's first scenario, so it shows what was simulated. It is inline SVG that takes its
+ * colours from the page's style sheet, and needs no gnuplot. */
 #include <math.h>
 #include <string.h>
 
 #include "sim/base/html.h"
 #include "sim/show/gnuplot/labels.h"
+#include "sim/study/designs/parts.h"
 
 /* Sizes are in SVG pixels. The sites stand in two columns; a last odd one stands between them. */
 enum {
@@ -52,7 +54,7 @@ static const struct {
     [MACHINE_STANDBY] = {"stand-by", "has no vote", RING},
 };
 
-struct site {
+struct site_box {
     const char *name;
     uint32_t counts[MACHINE_KINDS], machines;
     uint32_t node; /* any of its nodes, or 0 */
@@ -61,20 +63,12 @@ struct site {
 
 struct layout {
     const struct scenario *scenario;
-    struct site sites[ZONES_MAX + 1]; /* the nodes without a zone form a site named "" */
+    struct site_box sites[ZONES_MAX + 1]; /* the nodes without a zone form a site named "" */
     size_t count;
     double site_width, width, height;
 };
 
 /* ---- what stands where ---- */
-
-static const struct scenario *any_scenario(const struct design_comparison *all, size_t design)
-{
-    for (size_t row = 0; row < all->row_count; row++)
-        if (all->rows[row].cells[design].scenario)
-            return all->rows[row].cells[design].scenario;
-    return NULL;
-}
 
 static enum machine_kind kind_of_node(const struct scenario *scenario, uint32_t id)
 {
@@ -90,7 +84,7 @@ static enum machine_kind kind_of_node(const struct scenario *scenario, uint32_t 
                                            : MACHINE_VOTER;
 }
 
-static struct site *find_or_add_site(struct layout *layout, const char *name)
+static struct site_box *find_or_add_site(struct layout *layout, const char *name)
 {
     for (size_t i = 0; i < layout->count; i++)
         if (strcmp(layout->sites[i].name, name) == 0)
@@ -111,43 +105,32 @@ static void count_machines(struct layout *layout, const struct design_comparison
                 find_or_add_site(layout, all->sites[i]);
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         uint32_t zone = scenario->nodes[id].zone;
-        struct site *site = find_or_add_site(layout, zone ? scenario->zones[zone - 1].name : "");
+        struct site_box *site =
+            find_or_add_site(layout, zone ? scenario->zones[zone - 1].name : "");
         site->counts[kind_of_node(scenario, id)]++;
         site->machines++;
         site->node = id;
     }
 }
 
-static uint64_t one_way_ns(const struct scenario *scenario, uint32_t from, uint32_t to)
-{
-    size_t link = (size_t)from * (scenario->node_count + 1) + to;
-    size_t class = scenario->link_classes ? scenario->link_classes[link] : 0;
-    return distribution_median(&scenario->classes[class].latency);
-}
-
-static const char *round_trip_text(const struct scenario *scenario, uint32_t a, uint32_t b)
-{
-    return str_span(one_way_ns(scenario, a, b) + one_way_ns(scenario, b, a));
-}
-
 /* ---- places ---- */
 
-static const char *site_title(const struct layout *layout, const struct site *site)
+static const char *site_title(const struct layout *layout, const struct site_box *site)
 {
     return *site->name ? str_escaped(site->name) : layout->count > 1 ? "other" : "one site";
 }
 
-static struct strs title_lines(const struct layout *layout, const struct site *site)
+static struct strs title_lines(const struct layout *layout, const struct site_box *site)
 {
     return label_lines(site_title(layout, site), NAME_POINTS, site->width - PADDING);
 }
 
-static uint32_t machines_per_row(const struct site *site)
+static uint32_t machines_per_row(const struct site_box *site)
 {
     return (uint32_t)(site->width - 2 * PADDING) / PITCH;
 }
 
-static double height_needed(const struct layout *layout, const struct site *site)
+static double height_needed(const struct layout *layout, const struct site_box *site)
 {
     uint32_t rows = site->machines ? (site->machines - 1) / machines_per_row(site) + 1 : 1;
     return (double)(title_lines(layout, site).count * LINE) + rows * PITCH + 2 * PADDING;
@@ -167,7 +150,7 @@ static void place_sites(struct layout *layout)
     double top = 1, crossing_room = layout->count == LINKED_SITES_MAX ? 2 * LINE : 0;
     layout->width = 2 * (layout->site_width + 1) + COLUMN_GAP + crossing_room;
     for (size_t first = 0; first < layout->count; first += 2) {
-        struct site *row = &layout->sites[first];
+        struct site_box *row = &layout->sites[first];
         size_t count = min_u64(2, layout->count - first);
         double height = 0;
         for (size_t i = 0; i < count; i++) {
@@ -198,7 +181,7 @@ static const char *svg_machine(enum machine_kind kind, struct pixel centre)
                kinds[kind].symbol);
 }
 
-static void draw_site(const struct layout *layout, const struct site *site, struct doc *doc)
+static void draw_site(const struct layout *layout, const struct site_box *site, struct doc *doc)
 {
     const struct strs lines = title_lines(layout, site);
     struct pixel at = {site->left + site->width / 2, site->top + PADDING + LINE / 2.0 - 1};
@@ -221,8 +204,8 @@ static void draw_site(const struct layout *layout, const struct site *site, stru
 }
 
 /* Joins two sites, of which `a` is the earlier, with a line that carries their round trip. */
-static void draw_link(const struct layout *layout, const struct site *a, const struct site *b,
-                      struct doc *doc)
+static void draw_link(const struct layout *layout, const struct site_box *a,
+                      const struct site_box *b, struct doc *doc)
 {
     struct pixel from = {a->left + a->width / 2, a->top + a->height};
     struct pixel to = {b->left + b->width / 2, b->top};
@@ -239,7 +222,8 @@ static void draw_link(const struct layout *layout, const struct site *a, const s
     struct pixel label = {from.x + along * (to.x - from.x),
                           from.y + along * (to.y - from.y) - lift};
     doc_print(doc, "<path class=\"link\" d=\"M%.1f %.1fL%.1f %.1f\"/>%s\n", from.x, from.y, to.x,
-              to.y, svg_text("trip", label, round_trip_text(layout->scenario, a->node, b->node)));
+              to.y,
+              svg_text("trip", label, str_span(round_trip_ns(layout->scenario, a->node, b->node))));
 }
 
 /* ---- words ---- */
@@ -255,7 +239,7 @@ static const char *describe_machines(const uint32_t counts[MACHINE_KINDS])
 static const char *describe_sites(const struct layout *layout)
 {
     struct strs parts = {0};
-    for (const struct site *site = layout->sites; site < layout->sites + layout->count; site++)
+    for (const struct site_box *site = layout->sites; site < layout->sites + layout->count; site++)
         strs_add(&parts, IF(site->machines, "%s in %s", describe_machines(site->counts),
                             site_title(layout, site)));
     return str("%s.", strs_join(parts, "; "));
@@ -263,24 +247,24 @@ static const char *describe_sites(const struct layout *layout)
 
 static const char *describe_round_trips(const struct layout *layout)
 {
-    const struct site *end = layout->sites + layout->count;
+    const struct site_box *end = layout->sites + layout->count;
     struct strs parts = {0}, times = {0};
-    for (const struct site *a = layout->sites; a < end; a++)
-        for (const struct site *b = a + 1; b < end; b++) {
+    for (const struct site_box *a = layout->sites; a < end; a++)
+        for (const struct site_box *b = a + 1; b < end; b++) {
             if (!a->node || !b->node)
                 continue;
-            const char *time = round_trip_text(layout->scenario, a->node, b->node);
+            const char *time = str_span(round_trip_ns(layout->scenario, a->node, b->node));
             strs_add_once(&times, time);
             strs_add(&parts,
                      str("%s to %s %s", site_title(layout, a), site_title(layout, b), time));
         }
-    const struct site *used = layout->sites;
+    const struct site_box *used = layout->sites;
     while (!used->machines)
         used++;
     if (!parts.count)
         return IF(layout->scenario->node_count > 1, "Round trip within %s: %s.",
                   *used->name ? site_title(layout, used) : "the site",
-                  round_trip_text(layout->scenario, 1, 2));
+                  str_span(round_trip_ns(layout->scenario, 1, 2)));
     if (parts.count > 1 && times.count == 1)
         return str("Round trip between any two sites: %s.", *times.items);
     return str("Round trips: %s.", strs_join(parts, ", "));
@@ -290,9 +274,9 @@ static const char *describe_round_trips(const struct layout *layout)
 
 static void add_figure(const struct design *design, const struct layout *layout, struct doc *doc)
 {
-    const struct site *end = layout->sites + layout->count;
+    const struct site_box *end = layout->sites + layout->count;
     size_t used = 0;
-    for (const struct site *site = layout->sites; site < end; site++)
+    for (const struct site_box *site = layout->sites; site < end; site++)
         used += site->machines > 0;
     bool has_links = used > 1 && layout->count <= LINKED_SITES_MAX;
     const char *round_trips = describe_round_trips(layout);
@@ -306,11 +290,11 @@ static void add_figure(const struct design *design, const struct layout *layout,
         "<svg viewBox=\"0 0 %g %g\" style=\"max-width: %gpx\" role=\"img\" aria-label=\"%s\">\n",
         layout->width, layout->height, layout->width,
         str_html(SENTENCES(describe_sites(layout), round_trips)));
-    for (const struct site *a = layout->sites; has_links && a < end; a++)
-        for (const struct site *b = a + 1; b < end; b++)
+    for (const struct site_box *a = layout->sites; has_links && a < end; a++)
+        for (const struct site_box *b = a + 1; b < end; b++)
             if (a->node && b->node)
                 draw_link(layout, a, b, doc);
-    for (const struct site *site = layout->sites; site < end; site++)
+    for (const struct site_box *site = layout->sites; site < end; site++)
         draw_site(layout, site, doc);
     doc_print(doc, "</svg>");
     DOC_SAY(doc, has_links ? "" : round_trips);
@@ -338,10 +322,8 @@ void designs_draw_layouts(const struct design_comparison *all, struct doc *doc)
     bool is_broad = width_of_sites(all) > LEAST_SITE_WIDTH || all->site_count > 3;
     doc_print(doc, "<div class=\"layouts%s\">\n", IF(is_broad, " broad"));
     for (size_t i = 0; i < all->count; i++) {
-        struct layout layout = {.scenario = any_scenario(all, i),
+        struct layout layout = {.scenario = &all->designs[i].standard.rows->scenario,
                                 .site_width = width_of_sites(all)};
-        if (!layout.scenario)
-            continue;
         count_machines(&layout, all);
         place_sites(&layout);
         add_figure(&all->designs[i], &layout, doc);

@@ -76,25 +76,21 @@ static bool names_are_layouts(const struct design_comparison *all)
     return true;
 }
 
-/* Returns the property of each design, and "-" where one lacks it. */
-static struct design_fact property_of_designs(const struct design_comparison *all,
-                                              enum spec_property property)
+struct design_fact property_of_designs(const struct design_comparison *all,
+                                       enum spec_property property, bool marks_assumed)
 {
     struct design_fact fact = {0};
     for (size_t i = 0; i < all->count; i++) {
-        struct spec_value values[SPEC_PROPERTIES];
-        size_t count = list_tested_properties(&all->standards[i], values);
-        fact.values[i] = "-";
-        for (const struct spec_value *one = values; one < values + count; one++)
-            if (one->property == property) {
-                fact.name = fact.title = one->name;
-                fact.values[i] = str("%s", one->value);
-            }
+        const struct spec_value one =
+            list_tested_properties(&all->designs[i].standard).of[property];
+        fact.values[i] = !one.value ? "-" : marks_assumed ? value_with_assumption(&one) : one.value;
+        if (one.value)
+            fact.name = fact.title = one.name;
     }
     return fact;
 }
 
-static bool values_differ(const struct design_comparison *all, const struct design_fact *fact)
+bool values_differ(const struct design_comparison *all, const struct design_fact *fact)
 {
     struct strs distinct = {0};
     for (size_t i = 0; i < all->count; i++)
@@ -138,7 +134,7 @@ static void add_replicas(struct design_comparison *all)
         offsets_differ |= cluster->offsets_replicas != cluster->replicas;
     }
     if (offsets_differ)
-        *designs_add_fact(all, "", "") = property_of_designs(all, SPEC_OFFSETS_REPLICAS);
+        *designs_add_fact(all, "", "") = property_of_designs(all, SPEC_OFFSETS_REPLICAS, false);
 }
 
 static const char *noun_for_nodes(const struct design_comparison *all)
@@ -163,7 +159,7 @@ static void note_groups(struct design_comparison *all)
 static const char *describe_system(const struct design_comparison *all,
                                    const struct design_fact *presets)
 {
-    const struct design_fact trips = property_of_designs(all, SPEC_RTT);
+    const struct design_fact trips = property_of_designs(all, SPEC_RTT, false);
     const struct zones *zones = &all->designs->cluster->zones;
     bool has_one_trip = !values_differ(all, &trips) && all->site_count > 1 &&
                         !all->designs->cluster->rtt && zones->shortest_ns == zones->longest_ns;
@@ -211,7 +207,7 @@ bool describe_designs(struct design_comparison *all, struct error *error)
         bool is_shown = (property == SPEC_RTT && have_same_network(all)) ||
                         (property == SPEC_TIMERS && shows_timers);
         if (!is_shown)
-            add_if_different(all, property_of_designs(all, property));
+            add_if_different(all, property_of_designs(all, property, false));
     }
     struct design_fact *machines = designs_add_fact(all, "machines", "machines");
     for (size_t i = 0; i < all->count; i++)
@@ -221,12 +217,6 @@ bool describe_designs(struct design_comparison *all, struct error *error)
 
 /* ---- below the table ---- */
 
-static bool durability_is_known(const struct design_cell *cell)
-{
-    return !cell->scenario || !scenario_depends_on(cell->scenario, BEHAVIOUR_DURABILITY) ||
-           !scenario_why_unknown(cell->scenario, BEHAVIOUR_DURABILITY);
-}
-
 static const char *describe_data(const struct design_comparison *all)
 {
     bool is_known = all->complete;
@@ -234,7 +224,7 @@ static const char *describe_data(const struct design_comparison *all)
         for (const struct design_cell *cell = row->cells; cell < row->cells + all->count; cell++) {
             if (cell->state == CELL_LOSES_DATA)
                 return "LOSES DATA: acknowledged writes were lost in some run.";
-            is_known &= durability_is_known(cell);
+            is_known &= !cell->tested || !why_durability_is_unknown(cell->tested);
         }
     return is_known ? "No design lost data under these faults."
                     : IF(all->complete, "The preset cannot tell whether data is lost.");
@@ -261,7 +251,8 @@ static bool has_min_isr_in_one_site(const struct scenario *scenario)
 bool acknowledges_in_one_site(const struct design_comparison *all, size_t design)
 {
     for (const struct design_row *row = all->rows; row < rows_end(all); row++)
-        if (row->cells[design].scenario && has_min_isr_in_one_site(row->cells[design].scenario))
+        if (row->cells[design].tested &&
+            has_min_isr_in_one_site(&row->cells[design].tested->scenario))
             return all->site_count > 1;
     return false;
 }
@@ -275,8 +266,8 @@ static void note_consumers(struct design_comparison *all)
         const struct cluster_spec *cluster = all->designs[i].cluster;
         struct strs titles = {0};
         for (size_t row = 0; row < all->folded_count; row++)
-            strs_add(&titles, IF(all->folded[row].cells[i].only_consumers, "\"%s\"",
-                                 all->folded[row].cells[i].fault_title));
+            strs_add(&titles, IF(all->folded[row].cells[i].worst.only_consumers, "\"%s\"",
+                                 all->folded[row].cells[i].tested->fault.title));
         outages[i] =
             IF(titles.count, "only consumers are down under %s.%s", strs_and(titles),
                IF(cluster->offsets_replicas < cluster->replicas, " " OFFSETS_TOPIC " has only %s.",
@@ -312,8 +303,9 @@ static void note_certain_outages(struct design_comparison *all, size_t design)
     struct strs titles = {0};
     for (const struct design_row *row = all->rows; row < rows_end(all); row++) {
         const struct design_cell *own = &row->cells[design];
-        if (own->state != CELL_DOWN || !scenario_depends_on(own->scenario, BEHAVIOUR_DISK) ||
-            !scenario_why_unknown(own->scenario, BEHAVIOUR_DISK))
+        if (own->state != CELL_DOWN ||
+            !scenario_depends_on(&own->tested->scenario, BEHAVIOUR_DISK) ||
+            !scenario_why_unknown(&own->tested->scenario, BEHAVIOUR_DISK))
             continue;
         for (size_t i = 0; i < all->count; i++)
             strs_add_once(&titles, IF(row->cells[i].state == CELL_UNKNOWN, "\"%s\"", row->title));
@@ -348,11 +340,10 @@ static const char *describe_assumptions(const struct design_comparison *all)
 {
     struct strs assumed = {0};
     for (size_t i = 0; i < all->count; i++) {
-        struct spec_value values[SPEC_PROPERTIES];
-        size_t count = list_tested_properties(&all->standards[i], values);
-        for (const struct spec_value *one = values; one < values + count; one++)
-            if (one->origin.kind == SPEC_ASSUMED &&
-                (one->property == SPEC_RTT || one->property == SPEC_DISK))
+        const struct spec_values values = list_tested_properties(&all->designs[i].standard);
+        for (const struct spec_value *one = &values.of[SPEC_RTT]; one <= &values.of[SPEC_DISK];
+             one++)
+            if (one->origin.kind == SPEC_ASSUMED)
                 strs_add_once(&assumed, str("a %s takes %s", one->name, one->value));
     }
     return SENTENCES(IF(assumed.count, "Assumed: %s.", strs_and(assumed)), describe_acks(all));
@@ -360,7 +351,7 @@ static const char *describe_assumptions(const struct design_comparison *all)
 
 static void note_doubts(struct design_comparison *all, size_t index)
 {
-    const struct standard *standard = &all->standards[index];
+    const struct standard *standard = &all->designs[index].standard;
     const char *name = str_escaped(all->designs[index].name);
     const char *preset = standard->cluster->preset->name, *why = preset_why_waits_unknown(preset);
     const char *majority = describe_majority_writes(standard->cluster);
@@ -396,7 +387,7 @@ void add_design_notes(struct design_comparison *all)
         for (const struct design_cell *cell = row->cells; cell < row->cells + all->count; cell++) {
             has_down |= cell->state == CELL_DOWN || cell->state == CELL_SITES_DOWN;
             has_site_down |= cell->state == CELL_SITES_DOWN;
-            has_star |= cell->lacks_controller;
+            has_star |= cell->worst.lacks_controller;
             has_failures |= cell->failed_share > 0;
         }
     }

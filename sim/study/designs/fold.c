@@ -27,9 +27,9 @@ static bool is_like_a_crash(const struct design_comparison *all, const struct de
     const struct design_row *crash = crash_row(all);
     for (size_t i = 0; i < all->count; i++) {
         const struct design_cell *cell = &row->cells[i];
-        if ((cell->state > CELL_SERVES || cell->lacks_controller) &&
+        if ((cell->state > CELL_SERVES || cell->worst.lacks_controller) &&
             !(crash && crash->cells[i].state >= cell->state &&
-              (crash->cells[i].state > CELL_SERVES || crash->cells[i].lacks_controller)))
+              (crash->cells[i].state > CELL_SERVES || crash->cells[i].worst.lacks_controller)))
             return false;
     }
     return true;
@@ -68,8 +68,8 @@ bool is_worse_cell(const struct design_cell *one, const struct design_cell *othe
         return one->state > other->state;
     if (one->sites_down != other->sites_down)
         return one->sites_down > other->sites_down;
-    if (one->lacks_controller != other->lacks_controller)
-        return one->lacks_controller;
+    if (one->worst.lacks_controller != other->worst.lacks_controller)
+        return one->worst.lacks_controller;
     return one->state == CELL_SERVES ? one->wait_ms > other->wait_ms
                                      : one->bad_runs > other->bad_runs;
 }
@@ -126,7 +126,7 @@ static void note_slowest_way(struct design_comparison *all, const struct design_
     for (size_t i = 0; crash && i < all->count; i++) {
         const struct design_cell *cell = &folded->cells[i];
         if (cell->wait_ms > 2 * crash->cells[i].wait_ms)
-            strs_add_once(&slowest, str("\"%s\"", cell->fault_title));
+            strs_add_once(&slowest, str("\"%s\"", cell->tested->fault.title));
         strs_add_once(&waits, crash->cells[i].words);
     }
     strs_add(&all->notes,

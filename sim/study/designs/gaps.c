@@ -1,5 +1,4 @@
-#include "sim/study/designs/gaps.h"
-
+/* Says which faults have no result, and why. */
 #include <string.h>
 
 #include "sim/study/designs/parts.h"
@@ -52,31 +51,39 @@ const char *designs_describe_coverage(const struct design_comparison *all)
                      describe_site_gaps(all));
 }
 
-struct strs list_gap_reasons(const struct design_comparison *all, const struct design_row *rows,
-                             size_t count)
+/* The folded rows come first, so that the usual table numbers its marks from the top. */
+static struct strs list_reasons(const struct design_comparison *all)
 {
     struct strs reasons = {0};
-    for (size_t row = 0; row < count; row++)
-        for (size_t i = 0; i < all->count; i++)
-            if (rows[row].cells[i].state == CELL_UNKNOWN)
-                strs_add_once(&reasons, rows[row].cells[i].note);
+    for (size_t at = 0; at < all->folded_count + all->row_count; at++) {
+        const struct design_row *row =
+            at < all->folded_count ? &all->folded[at] : &all->rows[at - all->folded_count];
+        for (const struct design_cell *cell = row->cells; cell < row->cells + all->count; cell++)
+            strs_add_once(&reasons, cell->state == CELL_UNKNOWN ? cell->note : "");
+    }
     return reasons;
 }
 
-const char *gap_mark(struct strs reasons, const char *reason)
+const char *gap_mark(const struct design_comparison *all, const char *note)
 {
-    for (size_t i = 0; i < reasons.count; i++)
-        if (strcmp(reasons.items[i], reason) == 0)
-            return str("?%s", IF(reasons.count > 1, " [%zu]", i + 1));
-    return "";
+    const struct strs reasons = list_reasons(all);
+    for (size_t i = 0; reasons.count > 1 && i < reasons.count; i++)
+        if (strcmp(reasons.items[i], note) == 0)
+            return str("? [%zu]", i + 1);
+    return "?";
 }
 
-const char *describe_faults_of_gap(const struct design_comparison *all, const char *reason)
+void print_gaps(const struct design_comparison *all, struct doc *doc)
 {
-    struct strs titles = {0};
-    for (const struct design_row *row = all->rows; row < rows_end(all); row++)
-        for (const struct design_cell *cell = row->cells; cell < row->cells + all->count; cell++)
-            if (cell->state == CELL_UNKNOWN && strcmp(cell->note, reason) == 0)
-                strs_add_once(&titles, str("\"%s\"", row->title));
-    return str("This applies to %s.", strs_and(titles));
+    const struct strs reasons = list_reasons(all);
+    for (size_t i = 0; i < reasons.count; i++) {
+        struct strs titles = {0};
+        for (const struct design_row *row = all->rows; row < rows_end(all); row++)
+            for (const struct design_cell *cell = row->cells; cell < row->cells + all->count;
+                 cell++)
+                if (cell->state == CELL_UNKNOWN && strcmp(cell->note, reasons.items[i]) == 0)
+                    strs_add_once(&titles, str("\"%s\"", row->title));
+        DOC_SAY(doc, str("%s %s This applies to %s.", gap_mark(all, reasons.items[i]),
+                         reasons.items[i], strs_and(titles)));
+    }
 }

@@ -3,7 +3,6 @@
 #define SIM_STUDY_DESIGNS_PARTS_H
 
 #include "sim/study/designs/designs.h"
-#include "sim/study/standard/standard.h"
 
 #define NOTABLE_FAILED_SHARE 0.05
 
@@ -12,17 +11,13 @@ static inline const struct design_row *rows_end(const struct design_comparison *
     return all->row_count ? all->rows + all->row_count : all->rows;
 }
 
+static inline uint64_t runs_per_fault(const struct design_comparison *all)
+{
+    return all->request.runs ? all->request.runs : DESIGN_SEEDS;
+}
+
 /* ---- sample.c ---- */
 
-/* What one run of a fault shows. */
-struct fault_sample {
-    enum cell_state state;
-    uint32_t zones_down; /* for CELL_SITES_DOWN, a bit for each of the design's zones */
-    bool lacks_controller, only_consumers, is_unsafe, is_wrong_model;
-    bool has_stuck_client; /* it waited for the repair, although all partitions worked */
-    bool done;
-    double wait_ms, failed_share;
-};
 /* Also clears the padding, because workers send the struct as bytes. */
 void sample_fault(const struct run *run, const struct design_trial *trial,
                   struct fault_sample *sample);
@@ -69,10 +64,23 @@ const struct design_row *crash_row(const struct design_comparison *all);
 
 /* Fills in the sites, the machines, the heading and the facts. */
 bool describe_designs(struct design_comparison *all, struct error *error);
+/* Returns the property of each design, and "-" where one lacks it. The name is NULL if all do. */
+struct design_fact property_of_designs(const struct design_comparison *all,
+                                       enum spec_property property, bool marks_assumed);
+bool values_differ(const struct design_comparison *all, const struct design_fact *fact);
 /* Adds the notes on the table's words, and on what was assumed. */
 void add_design_notes(struct design_comparison *all);
 /* Returns true if one of several sites holds min ISR replicas of some partition. */
 bool acknowledges_in_one_site(const struct design_comparison *all, size_t design);
+
+/* ---- gaps.c ---- */
+
+/* Returns sentences on how many faults have a result, or "" if all have. */
+const char *designs_describe_coverage(const struct design_comparison *all);
+/* Returns "?" for an unknown cell with this note, and the note's number if there are several. */
+const char *gap_mark(const struct design_comparison *all, const char *note);
+/* Prints each reason for an unknown cell, and the faults that it applies to. */
+void print_gaps(const struct design_comparison *all, struct doc *doc);
 
 /* ---- print.c ---- */
 
@@ -80,6 +88,20 @@ bool acknowledges_in_one_site(const struct design_comparison *all, size_t design
 bool has_one_latency_row(const struct design_comparison *all);
 /* Returns the latency that this table shows for a client in that site. */
 struct write_latency shown_latency(const struct design_comparison *all, size_t design, size_t site);
+struct write_latency latency_from_any_site(const struct design_comparison *all, size_t design);
+size_t count_designs_with_client(const struct design_comparison *all, size_t site);
+enum paint paint_of_cell(const struct design_cell *cell);
+/* Prints the table and its notes. `describes` says below each row's title what happens. */
+void designs_print_table(const struct design_comparison *all, bool describes, struct doc *doc);
+/* Returns the rows in which the designs end differently, lose data or do not meet an objective. */
+struct grid designs_differing_rows(const struct design_comparison *all);
+
+/* ---- chart.c and drawing.c ---- */
+
+/* Fills the empty diagram, and returns its caption. Adds no series if no write was measured. */
+const char *designs_chart_latency(const struct design_comparison *all, struct diagram *diagram);
+/* Adds a figure for each design to the HTML page, and a key to their symbols. */
+void designs_draw_layouts(const struct design_comparison *all, struct doc *doc);
 
 /* ---- verdict.c ---- */
 

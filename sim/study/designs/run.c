@@ -5,7 +5,6 @@
 
 #include "sim/base/interrupt.h"
 #include "sim/study/designs/parts.h"
-#include "sim/study/standard/run.h"
 
 /* A run has about 60 writes from each site, which hardly vary. */
 enum { LATENCY_SEEDS = 3 };
@@ -40,8 +39,7 @@ static void add_trial(struct design_comparison *all, size_t design, struct stand
 {
     must(all->trials);
     const struct design_trial *last = all->trial_count ? &all->trials[all->trial_count - 1] : NULL;
-    uint64_t first = all->request.first_seed,
-             runs = all->request.runs ? all->request.runs : DESIGN_SEEDS;
+    uint64_t first = all->request.first_seed, runs = runs_per_fault(all);
     struct design_trial *trial = &all->trials[all->trial_count++];
     *trial = (struct design_trial){
         design, all->designs[design].cluster, row,
@@ -65,7 +63,7 @@ static bool check_trials(const struct design_comparison *all, struct error *erro
     for (size_t i = 0; i < all->trial_count; i++)
         has_fault |= all->trials[i].row->fault.kind != FAULT_NONE;
     for (size_t i = 0; i < all->count; i++)
-        wants_objectives |= all->standards[i].rows->scenario.objectives.count > 0;
+        wants_objectives |= all->designs[i].standard.rows->scenario.objectives.count > 0;
     if (!has_fault)
         return refuse(error, "no fault is left to test");
     return all->has_objectives || !wants_objectives ||
@@ -114,28 +112,23 @@ static void name_designs(struct design_comparison *all)
                 names.count == all->count ? names.items[i] : str("%c", (char)('A' + i));
 }
 
-static bool open_design(struct design_comparison *all, size_t index, struct error *error)
-{
-    static const struct selection everything;
-    struct design *design = &all->designs[index];
-    const struct standard_request request = {all->request.program, design->changes, &everything,
-                                             .of_design = true};
-    if (!design->cluster->brokers != !all->designs->cluster->brokers)
-        return refuse(error, "cannot compare a cluster that has brokers with one that has none");
-    return standard_faults_open(&all->standards[index], design->cluster, &request, error);
-}
-
 bool designs_open(struct design_comparison *all, struct error *error)
 {
+    static const struct selection everything;
     must(all->count > 0 && all->count <= DESIGNS_MAX);
-    all->standards = allocate(all->count, sizeof *all->standards);
     all->trials = allocate(all->count * CLUSTER_FAULTS_MAX, sizeof *all->trials);
     name_designs(all);
+    for (size_t i = 0; i < all->count; i++)
+        if (!all->designs[i].cluster->brokers != !all->designs->cluster->brokers)
+            return refuse(error,
+                          "cannot compare a cluster that has brokers with one that has none");
     struct paths names = {0};
     bool ok = true;
     for (size_t i = 0; ok && i < all->count; i++) {
-        struct standard *standard = &all->standards[i];
-        ok = open_design(all, i, error);
+        struct standard *standard = &all->designs[i].standard;
+        const struct standard_request request = {all->request.program, all->designs[i].changes,
+                                                 &everything, .of_design = true};
+        ok = standard_faults_open(standard, all->designs[i].cluster, &request, error);
         if (ok)
             skip_unselected_rows(standard, all->request.selection, &names);
         for (struct standard_row *row = standard->rows; ok && row < standard->end; row++)
@@ -155,10 +148,9 @@ void designs_close(struct design_comparison *all)
         free(all->trials[i].writes.data);
         runs_free(all->trials[i].objective_runs);
     }
-    for (size_t i = 0; all->standards && i < all->count; i++)
-        standard_faults_close(&all->standards[i]);
+    for (size_t i = 0; i < all->count; i++)
+        standard_faults_close(&all->designs[i].standard);
     free(all->trials);
-    free(all->standards);
 }
 
 /* ---- the runs ---- */
@@ -262,7 +254,7 @@ static void judge_objectives(struct design_comparison *all)
         if (trial->objective_runs)
             finish_objective_runs(all, trial);
     for (size_t i = 0; i < all->count; i++)
-        review_objectives(&all->standards[i]);
+        review_objectives(&all->designs[i].standard);
     for (const struct design_trial *trial = all->trials; trial < end; trial++) {
         const struct objective_answers *answers = &trial->row->outcome.sweep.objectives;
         struct design *design = &all->designs[trial->design];
@@ -272,10 +264,19 @@ static void judge_objectives(struct design_comparison *all)
         if (loses_data || objectives_find(answers, OBJECTIVE_MISSED))
             strs_add(&design->missed, trial->row->fault.title);
         else if (objectives_find(answers, OBJECTIVE_UNDECIDED) ||
-                 (answers->count && all->standards[trial->design].doubt.forbids_pass))
+                 (answers->count && all->designs[trial->design].standard.doubt.forbids_pass))
             strs_add(&design->undecided, trial->row->fault.title);
         doubt_designs_without_sites(all, trial);
     }
+}
+
+static void add_objective_fact(struct design_comparison *all)
+{
+    struct design_fact *fact = designs_add_fact(all, "objective", "objective");
+    for (size_t i = 0; i < all->count; i++)
+        fact->values[i] = all->designs[i].missed.count      ? "missed"
+                          : all->designs[i].undecided.count ? "undecided"
+                                                            : "met";
 }
 
 void designs_run(struct design_comparison *all)
@@ -286,6 +287,8 @@ void designs_run(struct design_comparison *all)
     if (all->has_objectives && all_runs_are_done(all))
         judge_objectives(all);
     all->complete = all_runs_are_done(all) && !all->crashed && !interrupt_signal();
+    if (all->has_objectives && all->complete)
+        add_objective_fact(all);
     fill_design_rows(all);
     fold_design_rows(all);
     add_design_notes(all);

@@ -1,6 +1,5 @@
 /* Turns a comparison of designs into a table of judged cells. */
 #include "sim/study/designs/parts.h"
-#include "sim/study/designs/print.h"
 
 /* One design that meets the objectives is enough. So a bad cell is skipped, with its result as the
  * reason, unless it is why the comparison did not pass. */

@@ -44,7 +44,7 @@ static enum survival survival_of(const struct design_cell *cell)
     switch (cell->state) {
     case CELL_ABSENT:
     case CELL_SERVES:
-        return cell->lacks_controller ? SURVIVES_WITHOUT_CONTROLLER : SURVIVES;
+        return cell->worst.lacks_controller ? SURVIVES_WITHOUT_CONTROLLER : SURVIVES;
     case CELL_UNKNOWN:
         return SURVIVAL_UNKNOWN;
     case CELL_SITES_DOWN:
@@ -231,8 +231,8 @@ static bool tests_every_site(const struct design_comparison *all)
 {
     bool has_site = false;
     for (size_t i = 0; i < all->count; i++)
-        for (const struct standard_row *row = all->standards[i].rows; row < all->standards[i].end;
-             row++) {
+        for (const struct standard_row *row = all->designs[i].standard.rows;
+             row < all->designs[i].standard.end; row++) {
             if (row->fault.kind == FAULT_OF_SITE && row->skipped)
                 return false;
             has_site |= row->fault.kind == FAULT_OF_SITE;
@@ -363,7 +363,7 @@ static const char *describe_data_loss(const struct design_comparison *all, size_
     for (const struct design_row *row = all->rows; row < rows_end(all); row++)
         if (row->cells[design].state == CELL_LOSES_DATA) {
             strs_add(&titles, str("\"%s\"", row->title));
-            is_only_unsafe &= row->cells[design].is_unsafe;
+            is_only_unsafe &= row->cells[design].worst.is_unsafe;
         }
     return IF(titles.count, "%s %s under %s.", name_of(all, design),
               is_only_unsafe ? "violates safety" : "loses data",
@@ -488,7 +488,7 @@ static const char *describe_shortfall(const struct ranking *ranking, size_t desi
         if (row->kind == FAULT_OF_SITE &&
             (cell->state == CELL_DOWN || cell->state == CELL_SITES_DOWN))
             strs_add(&sites, site_of_row(row));
-        else if (row->kind == FAULT_OF_SITE && cell->lacks_controller)
+        else if (row->kind == FAULT_OF_SITE && cell->worst.lacks_controller)
             strs_add(&controllers, site_of_row(row));
     }
     if (sites.count)

@@ -9,7 +9,6 @@
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/settings.h"
 #include "sim/study/standard/parts.h"
-#include "sim/study/standard/run.h"
 
 /* ---- objectives ---- */
 

@@ -1,12 +1,10 @@
-#include "sim/study/standard/lines.h"
-
+/* Writes the standard faults as lines of JSON while they run. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/show/json/tree.h"
 #include "sim/study/standard/parts.h"
-#include "sim/study/standard/print.h"
 
 /* Frees `object`. */
 static void print_event(const char *event, cJSON *object)

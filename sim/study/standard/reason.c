@@ -34,9 +34,7 @@ static bool lasted_until_repair(const struct run *run, enum harm_id id)
  * that replaces its reason. */
 static void check_start_without_fault(struct standard_row *row)
 {
-    struct strs changes = {0};
-    for (uint32_t i = 0; i < row->changes.count; i++)
-        strs_add(&changes, row->changes.items[i]);
+    struct strs changes = strs_of(row->changes.items, row->changes.count);
     strs_add(&changes, "timeline=[]");
     struct scenario calm = {0};
     struct error ignored;
@@ -61,6 +59,43 @@ static bool is_outage_with_arbiter(const struct standard_row *row, enum harm_id 
            raft_set_count(&row->scenario.restrictions.arbiters) > 0;
 }
 
+/* Returns a sentence if the description of a long outage gives the sum of several. */
+static const char *describe_summed_outages(const struct run *run, const struct harm_view *view)
+{
+    const struct harm_sign *sign = &run->account.signs[HARM_long_outage];
+    uint64_t count = 0, longest_ns = 0;
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(LEADER), &one);)
+        if (!one.cold_start || one.ending == ENDED_NEVER) {
+            count++;
+            longest_ns = max_u64(longest_ns, outage_length_ns(&one));
+        }
+    return IF(!sign->subject && count > 1 && harm_spans_several_outages(view, sign),
+              "The %s is the total of %s, of which the longest lasted %s.",
+              str_span(harm_leaderless_ns(view)), str_counted(count, "outage"),
+              str_span(longest_ns));
+}
+
+/* Returns sentences on the harm in a run of row->seed, or else on why that run failed. */
+static const char *describe_example(const struct standard_row *row, struct run *run,
+                                    enum harm_id id)
+{
+    const char *on_seed = str("On seed %" PRIu64, row->seed);
+    if (!harms_have(run->account.harms, id)) {
+        const char *why = run->liveness_absent ? run_liveness(run) : run->why;
+        return IF(*why, "%s, %s.", on_seed, why);
+    }
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    const struct harm_sign *sign = &run->account.signs[id];
+    if (id == HARM_not_survived) /* the previous sentence has said that it did not survive */
+        return str("%s, %s.", on_seed, describe_wait_for_repair(&view, sign));
+    if (is_outage_with_arbiter(row, id) && !sign->repeated)
+        return str("%s, no write could be committed for %s.", on_seed, str_span(sign->length_ns));
+    const char *words = JOIN(": ", account_harm_text(run, id),
+                             IF(id == HARM_safety, "%s", run->cluster->stream->judge.sentence));
+    return SENTENCES(IF(*words, "%s, %s.", on_seed, words),
+                     id == HARM_long_outage ? describe_summed_outages(run, &view) : "");
+}
+
 /* Runs row->seed again and adds sentences on what happened in that run. The rerun is needed
  * because a sweep keeps only the names of harms. The row fails if the run does not repeat. */
 static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
@@ -82,22 +117,7 @@ static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
         run_free(run);
         return;
     }
-    const char *words = harms_have(run->account.harms, id)
-                            ? account_harm_text(run, id)
-                            : str("%s", run->liveness_absent ? run_liveness(run) : run->why);
-    if (id == HARM_safety && harms_have(run->account.harms, id))
-        words = str("%s: %s", words, run->cluster->stream->judge.sentence);
-    if (id == HARM_not_survived && harms_have(run->account.harms, id)) {
-        /* The previous sentence has said that the cluster did not survive. */
-        const struct harm_view view = harm_view_of(run->cluster, run->measures);
-        words = describe_wait_for_repair(&view, &run->account.signs[id]);
-    }
-    if (is_outage_with_arbiter(row, id) && harms_have(run->account.harms, id) &&
-        !run->account.signs[id].repeated)
-        words =
-            str("no write could be committed for %s", str_span(run->account.signs[id].length_ns));
-    if (*words)
-        add_to_reason(row, str("On seed %" PRIu64 ", %s.", row->seed, words));
+    add_to_reason(row, describe_example(row, run, id));
     if (lasted_until_repair(run, id) && !row->fault.exceeds_redundancy)
         add_to_reason(row, "It recovered only after the repair.");
     if (id < HARM_COUNT && run->partition_liveness.missed_failover)
@@ -166,13 +186,10 @@ static const char *describe_deployment_flaw(const struct cluster_spec *cluster,
                    spec_origin_text(&topic->origin),
                    topic->count > 1 ? str("and %" PRIu64 " more have", topic->count - 1) : "has",
                    str_counted(topic->replicas, "replica"), topic->min_isr);
-    struct spec_value properties[SPEC_PROPERTIES], *cause = properties;
-    const struct spec_value *last = properties + list_spec_properties(cluster, properties) - 1;
-    while (cause < last && cause->property != fault->called_for_by)
-        cause++;
-    return str(cause->property == SPEC_STORAGE ? "Disks are %s (%s)."
-                                               : "%s can go down at once (%s).",
-               cause->value, spec_origin_text(&cause->origin));
+    const struct spec_value cause = list_spec_properties(cluster).of[fault->called_for_by];
+    return str(fault->called_for_by == SPEC_STORAGE ? "Disks are %s (%s)."
+                                                    : "%s can go down at once (%s).",
+               cause.value, spec_origin_text(&cause.origin));
 }
 
 void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row)

@@ -1,5 +1,4 @@
-#include "sim/study/standard/run.h"
-
+/* Generates the scenario of each standard fault, and runs it. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

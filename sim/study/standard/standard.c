@@ -117,11 +117,9 @@ static bool is_changed(const struct standard *standard, const char *key)
 static struct spec_value describe_supervisor(const struct standard *standard)
 {
     const struct scenario *scenario = &standard->rows->scenario;
-    struct spec_value supervisor = {SPEC_RESTART_AFTER, .name = "a process that exits"};
-    sentence_copy(supervisor.value,
-                  scenario->restarts_exited
-                      ? str("restarts after %s", str_duration(scenario->restart_after_ns))
-                      : "stays down");
+    struct spec_value supervisor = {.name = "a process that exits", .value = "stays down"};
+    if (scenario->restarts_exited)
+        supervisor.value = str("restarts after %s", str_duration(scenario->restart_after_ns));
     const struct spec_source *source = standard->cluster->source;
     if (source && json_member(json_member(source->keys, "cluster"), "restart_after"))
         supervisor.origin = (struct spec_origin){SPEC_FROM_FILE, .source = source->file};
@@ -130,33 +128,26 @@ static struct spec_value describe_supervisor(const struct standard *standard)
     return supervisor;
 }
 
-size_t list_tested_properties(const struct standard *standard,
-                              struct spec_value properties[SPEC_PROPERTIES])
+struct spec_values list_tested_properties(const struct standard *standard)
 {
     const struct scenario *scenario = &standard->rows->scenario;
-    size_t count = list_spec_properties(standard->cluster, properties);
-    for (struct spec_value *one = properties; one < properties + count; one++) {
-        if (one->property == SPEC_CLIENT && is_changed(standard, "clients[0].propose.ask"))
-            *one = (struct spec_value){
-                SPEC_CLIENT, one->name, "as given", {SPEC_FROM_FLAG, .source = "--set"}};
-        else if (one->property == SPEC_CLIENT && scenario->client_count)
-            sentence_copy(one->value, describe_client_as_run(standard->cluster, scenario->clients));
-        if (one->property != SPEC_TIMERS)
-            continue;
-        if (scenario->nodes[1].backend.declared.heartbeat_ns)
-            *one = (struct spec_value){SPEC_TIMERS,
-                                       one->name,
-                                       "as the library declares",
-                                       {SPEC_FROM_FLAG, .source = "--backend"}};
-        if (scenario->elector && scenario->elector->build)
-            one->name = "Raft timers";
-    }
+    struct spec_values all = list_spec_properties(standard->cluster);
+    struct spec_value *client = &all.of[SPEC_CLIENT], *timers = &all.of[SPEC_TIMERS];
+    if (is_changed(standard, "clients[0].propose.ask"))
+        *client =
+            (struct spec_value){client->name, "as given", {SPEC_FROM_FLAG, .source = "--set"}};
+    else if (scenario->client_count)
+        client->value = describe_client(standard->cluster, scenario->clients);
+    if (scenario->nodes[1].backend.declared.heartbeat_ns)
+        *timers = (struct spec_value){
+            timers->name, "as the library declares", {SPEC_FROM_FLAG, .source = "--backend"}};
+    if (scenario->elector && scenario->elector->build)
+        timers->name = "Raft timers";
     if (is_changed(standard, "cluster.startup") && !is_changed(standard, "cluster.warm_start"))
-        properties[count++] =
-            (struct spec_value){SPEC_FIRST_START, "startup time", .value = "only for restarts"};
-    properties[count++] =
-        (struct spec_value){SPEC_ROLL, "rolling restart", .value = "when healthy"};
+        all.of[SPEC_FIRST_START] =
+            (struct spec_value){"startup time", .value = "only for restarts"};
+    all.of[SPEC_ROLL] = (struct spec_value){"rolling restart", .value = "when healthy"};
     if (standard->cluster->brokers)
-        properties[count++] = describe_supervisor(standard);
-    return count;
+        all.of[SPEC_RESTART_AFTER] = describe_supervisor(standard);
+    return all;
 }

@@ -3,17 +3,22 @@
 
 #include "sim/scenario/behaviour.h"
 #include "sim/study/standard/parts.h"
-#include "sim/study/standard/print.h"
 #include "sim/study/starter/client.h"
+
+const char *why_durability_is_unknown(const struct standard_row *row)
+{
+    return scenario_depends_on(&row->scenario, BEHAVIOUR_DURABILITY)
+               ? scenario_why_unknown(&row->scenario, BEHAVIOUR_DURABILITY)
+               : NULL;
+}
 
 enum data_fate fate_of_data(const struct standard_row *row)
 {
     if (row->outcome.sweep.harms[HARM_data_lost].unexpected)
         return DATA_LOST;
-    bool unknown = scenario_depends_on(&row->scenario, BEHAVIOUR_DURABILITY) &&
-                   scenario_why_unknown(&row->scenario, BEHAVIOUR_DURABILITY);
     /* A run stops at a violation of safety, before the damage shows. */
-    return unknown || !row->outcome.complete || row->outcome.sweep.harms[HARM_safety].unexpected
+    return why_durability_is_unknown(row) || !row->outcome.complete ||
+                   row->outcome.sweep.harms[HARM_safety].unexpected
                ? DATA_UNKNOWN
                : DATA_KEPT;
 }
@@ -118,9 +123,7 @@ static const char *unknown_data_legend(const struct standard *standard)
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         if (!is_tested(row) || fate_of_data(row) != DATA_UNKNOWN)
             continue;
-        const char *why = scenario_depends_on(&row->scenario, BEHAVIOUR_DURABILITY)
-                              ? scenario_why_unknown(&row->scenario, BEHAVIOUR_DURABILITY)
-                              : NULL;
+        const char *why = why_durability_is_unknown(row);
         return str("Under data, \"-\" means unknown: %s.", why ? why : "a run stopped early");
     }
     return "";

@@ -1,5 +1,4 @@
 /* Finds the settings whose effect none of the standard faults shows. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/interrupt.h"
@@ -81,11 +80,11 @@ struct differences find_settings_without_row(const struct standard *standard)
     if (defaults.origins[SPEC_MIN_ISR].line)
         defaults.min_isr = min_u64(reference.min_isr, defaults.replicas);
     struct untested_search search = {0};
-    const char **items = allocate(standard->changes.count + 1U, sizeof *items);
-    struct settings code = {0, items};
+    struct strs items = {0};
     for (uint32_t i = 0; i < standard->changes.count; i++)
         if (setting_loads_code(standard->changes.items[i]))
-            items[code.count++] = standard->changes.items[i];
+            strs_add(&items, standard->changes.items[i]);
+    const struct settings code = {(uint32_t)items.count, items.items};
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         if (!row->outcome.complete || search.done || interrupt_signal())
             continue;
@@ -95,7 +94,6 @@ struct differences find_settings_without_row(const struct standard *standard)
             probe_row(&search, &usual, row, standard->request.jobs);
         scenario_close(&usual);
     }
-    free(items);
     list_snapshot_settings(standard, &search.left);
     return untested_search_end(&search);
 }

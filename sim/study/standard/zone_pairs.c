@@ -1,6 +1,8 @@
-#include "sim/study/standard/zone_pairs.h"
-
+/* Pairs the zones of two clusters by what they hold, so that neither a zone's name nor its place in
+ * the list decides a comparison. */
 #include <string.h>
+
+#include "sim/study/standard/compare.h"
 
 /* What a zone holds, in the order in which it ranks the zones. */
 enum { HELD_VOTERS, HELD_BROKERS, HELD_PLAIN_VOTERS, HELD_NODES, HELD_KINDS };
@@ -93,11 +95,6 @@ static const struct ranked_zone *allow_for_growth(const struct ranked_zone befor
         if (holds_at_least(old, zone) && (!smallest || ranks_above(smallest, old)))
             smallest = old;
     return smallest ? smallest : partner;
-}
-
-bool is_fault_of_zone(const struct cluster_fault *fault)
-{
-    return starts_with(fault->name, "zone:");
 }
 
 struct standard_row *find_matching_zone(const struct standard *a, const struct standard *b,

@@ -62,21 +62,11 @@ const char *raft_client_keys(const struct cluster_spec *given, uint64_t every_ns
         time_key("timeout", deadline_ns), usual_keys(usual));
 }
 
-static const char *describe_raft_client(const struct cluster_spec *given,
-                                        enum client_routing routing, uint64_t deadline_ns)
+const char *describe_client(const struct cluster_spec *given, const struct client_plan *plan)
 {
     static const char *const routes[] = {[ROUTING_ROTATE] = "rotating through all nodes",
                                          [ROUTING_ONE] = "using only the first node",
                                          [ROUTING_LEADER] = "following the leader"};
-    const struct usual_client *usual = usual_client_of(given->preset->name);
-    return str("%s, %s%s, with a deadline of %s%s", usual->name,
-               routing == ROUTING_ROTATE && usual->rotation ? usual->rotation : routes[routing],
-               IF(!given->source, " (--client)"), str_duration(deadline_ns),
-               IF(!given->source, " (--client-timeout)"));
-}
-
-const char *describe_client(const struct cluster_spec *given)
-{
     if (given->source && given->origins[SPEC_CLIENT].kind == SPEC_FROM_FILE)
         return "with the scenario's settings";
     if (given->brokers && given->clients && given->clients->count)
@@ -84,12 +74,11 @@ const char *describe_client(const struct cluster_spec *given)
     if (given->brokers)
         return "the Java producer's and consumer's defaults, with a request timeout of 30 s "
                "and a deadline of 120 s (--set 'clients[0].produce.give_up=TIME')";
-    return describe_raft_client(given, client_routing_of_spec(given), client_deadline_ns(given));
-}
-
-const char *describe_client_as_run(const struct cluster_spec *given, const struct client_plan *plan)
-{
-    if (given->brokers || given->origins[SPEC_CLIENT].kind == SPEC_FROM_FILE)
-        return describe_client(given);
-    return describe_raft_client(given, client_routing_of(plan), plan->timeout_ns);
+    const struct usual_client *usual = usual_client_of(given->preset->name);
+    enum client_routing routing = plan ? client_routing_of(plan) : client_routing_of_spec(given);
+    return str("%s, %s%s, with a deadline of %s%s", usual->name,
+               routing == ROUTING_ROTATE && usual->rotation ? usual->rotation : routes[routing],
+               IF(!given->source, " (--client)"),
+               str_duration(plan ? plan->timeout_ns : client_deadline_ns(given)),
+               IF(!given->source, " (--client-timeout)"));
 }

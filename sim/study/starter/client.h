@@ -11,11 +11,9 @@
 const char *raft_client_keys(const struct cluster_spec *given, uint64_t every_ns, uint64_t from_ns);
 /* Returns how long that client waits for a request, including its retries. */
 uint64_t client_deadline_ns(const struct cluster_spec *given);
-/* Returns the client's name and deadline, and the flags that change them. */
-const char *describe_client(const struct cluster_spec *given);
-/* The same for that client as a scenario has resolved it, which --set may have changed. */
-const char *describe_client_as_run(const struct cluster_spec *given,
-                                   const struct client_plan *plan);
+/* Returns the client's name and deadline, and the flags that change them. `plan` is that client as
+ * a scenario has resolved it, which --set may have changed; or NULL. */
+const char *describe_client(const struct cluster_spec *given, const struct client_plan *plan);
 enum client_routing client_routing_of(const struct client_plan *plan);
 enum client_routing client_routing_of_spec(const struct cluster_spec *given);
 

@@ -64,7 +64,7 @@ struct cluster_changes split_cluster_changes(const struct settings *changes);
 
 /* The top-level keys that describe the machines. */
 #define HARDWARE_KEYS STRS("network", "disk", "clock", "invented_delays")
-/* Returns those of them in which the scenarios of two clusters differ. */
+/* Returns the keys of these in which the scenarios of two clusters differ. */
 struct strs list_changed_hardware(const struct cluster_spec *a, const struct cluster_spec *b);
 
 #endif

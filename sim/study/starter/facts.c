@@ -69,11 +69,6 @@ const char *describe_spec_roles(const struct cluster_spec *given)
     return strs_join(roles, ", ");
 }
 
-static const char *describe_version(const struct cluster_spec *given)
-{
-    return given->version ? given->version : given->preset->name;
-}
-
 static const char *describe_acks(const struct cluster_spec *given)
 {
     struct strs values = {0};
@@ -83,59 +78,54 @@ static const char *describe_acks(const struct cluster_spec *given)
     return given->acks ? given->acks : values.count ? strs_and(values) : "all";
 }
 
-size_t list_spec_properties(const struct cluster_spec *given,
-                            struct spec_value properties[SPEC_PROPERTIES])
+const char *count_or_null(uint64_t count)
 {
+    return count ? str("%" PRIu64, count) : NULL;
+}
+
+static const char *describe_size(const struct cluster_spec *given, enum spec_property group,
+                                 uint64_t size)
+{
+    return size && has_counts_per_zone(given) ? describe_counts_per_zone(given, group)
+                                              : count_or_null(size);
+}
+
+struct spec_values list_spec_properties(const struct cluster_spec *given)
+{
+    const struct spec_origin *origins = given->origins;
     const char *roles = describe_spec_roles(given);
-    struct {
-        const char *name, *value;
-        uint64_t number;
-    } all[SPEC_PROPERTIES] = {
-        [SPEC_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
-        [SPEC_BROKERS] = {"brokers", .number = given->brokers},
-        [SPEC_REPLICAS] = {"replicas", .number = given->replicas},
-        [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
-        [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
-        [SPEC_ZONES] = {"zones", .value = describe_zones(given)},
-        [SPEC_STORAGE] = {"disks", .value = storage_text(given)},
-        [SPEC_TOGETHER] = {"down at once", .value = describe_shared_failures(given)},
-        [SPEC_RTT] = {"round trip", .value = describe_round_trip(given)},
-        [SPEC_DISK] = {"disk sync", .value = given->fsync ? "as measured" : "1 to 4 ms"},
-        [SPEC_TIMERS] = {"timers", .value = describe_timers(given)},
-        [SPEC_CLIENT] = {"client", .value = describe_client(given)},
-        [SPEC_VERSION] = {"version", .value = given->file ? describe_version(given) : NULL},
-        [SPEC_ACKS] = {"acks",
-                       .value = given->file && given->brokers ? describe_acks(given) : NULL},
-        [SPEC_ROLES] = {"roles", .value = *roles ? roles : NULL},
-        [SPEC_LEARNERS] = {"learners", .number = given->learners},
-    };
-    if (!*roles && (given->origins[SPEC_ROLES].kind || given->origins[SPEC_ROLES].needs))
-        all[SPEC_ROLES].value = "none";
-    if (given->source)
-        all[SPEC_DISK].value = given->source->disk;
-    if (has_counts_per_zone(given)) {
-        all[SPEC_VOTERS].value = describe_counts_per_zone(given, SPEC_VOTERS);
-        all[SPEC_BROKERS].value =
-            given->brokers ? describe_counts_per_zone(given, SPEC_BROKERS) : NULL;
-    }
-    if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
-        all[SPEC_TIMERS].name = "other timers";
-    if (count_spec_voters(given) < given->nodes)
-        all[SPEC_VOTERS].name = "voters and stand-bys";
-    if (count_combined_nodes(given) == given->nodes)
-        all[SPEC_VOTERS].name = "combined controllers";
-    size_t count = 0;
-    for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
-        const char *value = all[i].value;
-        if (!value && all[i].number)
-            value = str("%" PRIu64, all[i].number);
-        if (!value)
-            continue;
-        struct spec_value *fact = &properties[count++];
-        *fact = (struct spec_value){i, all[i].name, .origin = given->origins[i]};
-        sentence_copy(fact->value, value);
-    }
-    return count;
+    const char *no_roles = origins[SPEC_ROLES].kind || origins[SPEC_ROLES].needs ? "none" : NULL;
+    const char *version = given->version ? given->version : given->preset->name;
+    const char *voters = count_combined_nodes(given) == given->nodes ? "combined controllers"
+                         : count_spec_voters(given) < given->nodes   ? "voters and stand-bys"
+                         : given->brokers                            ? "controllers"
+                                                                     : "voters";
+    const char *disk = given->source  ? given->source->disk
+                       : given->fsync ? "as measured"
+                                      : "1 to 4 ms";
+    bool has_only_elector_timers = given->elector && origins[SPEC_TIMERS].kind == SPEC_ASSUMED;
+    struct spec_values all = {{
+        [SPEC_VOTERS] = {voters, describe_size(given, SPEC_VOTERS, given->nodes)},
+        [SPEC_BROKERS] = {"brokers", describe_size(given, SPEC_BROKERS, given->brokers)},
+        [SPEC_REPLICAS] = {"replicas", count_or_null(given->replicas)},
+        [SPEC_MIN_ISR] = {"min ISR", count_or_null(given->min_isr)},
+        [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", count_or_null(given->offsets_replicas)},
+        [SPEC_ZONES] = {"zones", describe_zones(given)},
+        [SPEC_STORAGE] = {"disks", storage_text(given)},
+        [SPEC_TOGETHER] = {"down at once", describe_shared_failures(given)},
+        [SPEC_RTT] = {"round trip", describe_round_trip(given)},
+        [SPEC_DISK] = {"disk sync", disk},
+        [SPEC_TIMERS] = {has_only_elector_timers ? "other timers" : "timers",
+                         describe_timers(given)},
+        [SPEC_CLIENT] = {"client", describe_client(given, NULL)},
+        [SPEC_VERSION] = {"version", given->file ? version : NULL},
+        [SPEC_ACKS] = {"acks", given->file && given->brokers ? describe_acks(given) : NULL},
+        [SPEC_ROLES] = {"roles", *roles ? roles : no_roles},
+        [SPEC_LEARNERS] = {"learners", count_or_null(given->learners)},
+    }};
+    for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++)
+        all.of[i].origin = origins[i];
+    return all;
 }
 
 const char *spec_origin_text(const struct spec_origin *origin)
@@ -174,13 +164,13 @@ static const char *describe_origin(const struct spec_origin *origin)
 void print_table_of_facts(const struct cluster_spec *given, struct doc *doc)
 {
     struct grid grid = {.columns = {{"fact"}, {"value"}, {"source"}}};
-    struct spec_value values[SPEC_PROPERTIES];
-    size_t count = list_spec_properties(given, values);
-    for (size_t i = 0; i < countof(facts); i++)
-        for (const struct spec_value *one = values; one < values + count; one++)
-            if (one->property == facts[i] && is_in_table_of_facts(given, one->property))
-                GRID_ROW(&grid, one->name, str("%s%s", one->value, IF(one->origin.needs, "?")),
-                         describe_origin(&one->origin));
+    const struct spec_values values = list_spec_properties(given);
+    for (size_t i = 0; i < countof(facts); i++) {
+        const struct spec_value *one = &values.of[facts[i]];
+        if (one->value && is_in_table_of_facts(given, facts[i]))
+            GRID_ROW(&grid, one->name, str("%s%s", one->value, IF(one->origin.needs, "?")),
+                     describe_origin(&one->origin));
+    }
     if (given->file && given->shape->roles.non_voters)
         grid_note(&grid, 0,
                   str("Not simulated: %s without a vote.",

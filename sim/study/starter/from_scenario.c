@@ -149,7 +149,7 @@ static void take_zones(struct described_cluster *cluster)
         spec->brokers_per_zone = brokers;
 }
 
-/* The round trip between two zones is that of their slowest pair of nodes. */
+/* The round trip between two zones is the longest between any two of their nodes. */
 static void take_round_trips(struct zones *zones, const struct scenario *scenario,
                              const struct raft_set *spare)
 {

@@ -134,6 +134,9 @@ static inline bool must_inline_value(const struct cluster_spec *given, enum spec
     return !given->follows || origin->kind != SPEC_FROM_FILE || !origin->line;
 }
 
+/* Returns each member of the object, which may be NULL, as `"key": value`. */
+struct strs list_members(const cJSON *object, struct strs except);
+
 static inline const char *time_key(const char *key, uint64_t ns)
 {
     return str("\"%s\": \"%s\"", key, duration_write(ns).text);

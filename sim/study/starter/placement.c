@@ -1,4 +1,4 @@
-/* Gives each node its name and zone: those of the user's scenario, or else generated ones. */
+/* Gives each node its name and zone: from the user's scenario, or else generated. */
 #include <inttypes.h>
 
 #include "sim/study/starter/parts.h"
@@ -74,8 +74,8 @@ static const struct zone_counts *counts_of_group(const struct cluster_spec *give
     return group == SPEC_VOTERS ? &given->nodes_per_zone : &given->brokers_per_zone;
 }
 
-/* Returns the counts that place this node. A node with both roles follows those of the smaller
- * group, if it has any. */
+/* Returns the counts that place this node. A node with both roles follows the smaller group's
+ * counts, if it has any. */
 static const struct zone_counts *counts_for_node(const struct cluster_spec *given,
                                                  enum spec_property group, uint64_t id)
 {

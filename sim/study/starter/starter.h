@@ -31,8 +31,8 @@ enum spec_property {
     SPEC_CLIENT,
     SPEC_VERSION, /* this and the next are listed only with --settings */
     SPEC_ACKS,
-    SPEC_ROLES, /* listed only if a voter has one, and so must follow all that are always listed */
-    SPEC_LEARNERS,    /* likewise */
+    SPEC_ROLES,
+    SPEC_LEARNERS,
     SPEC_FIRST_START, /* only list_tested_properties lists this and the next two */
     SPEC_ROLL,
     SPEC_RESTART_AFTER,
@@ -108,9 +108,9 @@ struct cluster_spec {
     struct spec_origin origins[SPEC_PROPERTIES];
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
-    const char *settings_read;    /* the part of that about timers and other settings */
+    const char *settings_read;    /* the part of the summary about timers and other settings */
     const char *unknown_facts;    /* of a scenario that describes the cluster, or NULL */
-    const char *image; /* the part of that about the servers' image; empty or NULL if none */
+    const char *image;            /* its part about the servers' image; empty or NULL if none */
     const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
     /* If a scenario describes the cluster, these give its names, network and disks, and the
      * settings of its servers and clients (described.h). Otherwise they are NULL. */
@@ -169,17 +169,21 @@ const char *describe_majority_writes(const struct cluster_spec *given);
 
 /* ---- its facts (facts.c) ---- */
 
-/* One property of the cluster, formatted for display. */
-struct spec_value {
-    enum spec_property property;
-    const char *name;          /* for example "voters" */
-    char value[SENTENCE_SIZE]; /* for example "3" */
-    struct spec_origin origin;
+/* The cluster's properties, such as voters and zones, formatted for display. */
+struct spec_values {
+    struct spec_value {
+        const char *name;  /* for example "voters" */
+        const char *value; /* for example "3"; NULL if the cluster has no such property */
+        struct spec_origin origin;
+    } of[SPEC_PROPERTIES];
 };
-/* Lists the cluster's properties, such as voters and zones, with their values and origins.
- * Returns their number. */
-size_t list_spec_properties(const struct cluster_spec *given,
-                            struct spec_value properties[SPEC_PROPERTIES]);
+struct spec_values list_spec_properties(const struct cluster_spec *given);
+static inline const char *value_with_assumption(const struct spec_value *one)
+{
+    return JOIN(" ", one->value, IF(one->origin.kind == SPEC_ASSUMED, "(assumed)"));
+}
+/* Returns the count in digits, or NULL for 0. */
+const char *count_or_null(uint64_t count);
 /* Returns where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". */
 const char *spec_origin_text(const struct spec_origin *origin);
 struct doc;
@@ -221,7 +225,7 @@ void measure_zones_in_use(struct cluster_spec *given);
 /* A broker that exits by itself is started again after the kubelet's first delay. */
 #define STANDARD_RESTART_AFTER_NS (10 * NS_PER_S)
 
-/* All kinds but the first are those of list_design_faults, in the order of their table. */
+/* All kinds but the first come from list_design_faults, in the order of their table. */
 enum fault_kind {
     FAULT_STANDARD,
     FAULT_OF_FOLLOWER,

@@ -124,13 +124,11 @@ const char *name_of_topic(const struct cluster_spec *given)
  * the callers write themselves. `options` may be NULL. */
 static const char *other_options(const cJSON *options)
 {
-    const struct strs written =
-        STRS("name", "partitions", "replication_factor", "min_insync_replicas", "rules");
-    struct strs others = {0};
-    for (const cJSON *key = options ? options->child : NULL; key; key = key->next)
-        strs_add(&others, IF(!strs_contain(written, key->string), ", \"%s\": %s", key->string,
-                             json_str(key)));
-    return strs_join(others, "");
+    const char *members =
+        strs_join(list_members(options, STRS("name", "partitions", "replication_factor",
+                                             "min_insync_replicas", "rules")),
+                  ", ");
+    return IF(*members, ", %s", members);
 }
 
 static const char *topic_json(const struct cluster_spec *given, enum topic_position topic,
