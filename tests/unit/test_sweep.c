@@ -735,10 +735,8 @@ TEST(a_resumed_sweep_runs_only_the_seeds_of_its_shard_that_the_store_lacks)
         struct made_sweep made;
         open_scenario(&made, NULL);
         struct sweep_plan plan = {&made.columns, store_runs(&made, NULL, rows[i].stored),
-                                  totals_new(&made.columns, &rows[i].range), rows[i].range,
-                                  .jobs = 1};
-        ck_assert(sweep_run(&plan));
-        totals_finish(plan.totals, &made.sweep);
+                                  rows[i].range, .jobs = 1};
+        ck_assert(sweep_run(&plan, &made.sweep));
         ck_assert_msg(plan.made == rows[i].made && made.sweep.unsafe == rows[i].reused &&
                           made.sweep.runs == rows[i].made + rows[i].reused,
                       "row %zu", i);

@@ -74,7 +74,7 @@ static struct sweep_costs bench_sweep(struct run *run, const struct scenario *sc
     must(saved);
     costs.store_us = (processor_s() * 1e6 - from_us) / (double)count;
     from_us = processor_s() * 1e6;
-    bool read = sweep_read(&sweep, &columns, store, &(struct seed_range){1, count, 0, 1});
+    bool read = sweep_read(&sweep, &columns, store, &(struct seed_range){1, count, 0, 1}, NULL);
     must(read);
     costs.report_us = (processor_s() * 1e6 - from_us) / (double)count;
     sweep_close(&sweep);

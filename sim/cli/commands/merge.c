@@ -89,15 +89,6 @@ static int absorb_all(struct merge *merge, struct store *store, struct error *er
     return STATUS_OUTPUT;
 }
 
-/* Standard output may go to a file, where nobody reads the verdict. */
-static void print_missing(const struct merge *merge, uint64_t runs)
-{
-    uint64_t all = merge->range.last - merge->range.first + 1;
-    if (runs < all)
-        fprintf(stderr, "raftsim merge: %s of the %s seeds have no result in these files\n",
-                short_count(all - runs).text, short_count(all).text);
-}
-
 static int print_result(const struct merge *merge, struct sweep *sweep, struct store *store)
 {
     struct replays replays = {
@@ -108,12 +99,15 @@ static int print_result(const struct merge *merge, struct sweep *sweep, struct s
                                   .file = merge->plan.file,
                                   .settings = &merge->plan.settings,
                                   .replays = &replays,
-                                  .columns = &merge->columns,
                                   .store = store,
                                   .verbose = merge->given->output.verbose};
     needless_evaluate_objective(&sweep->objectives, sweep->scenario, 0);
     int status = deliver_sweep(merge->delivery, &report);
-    print_missing(merge, sweep->runs);
+    /* Standard output may go to a file, where nobody reads the verdict. */
+    uint64_t all = range_count(&merge->range);
+    if (sweep->runs < all)
+        fprintf(stderr, "raftsim merge: %s of the %s seeds have no result in these files\n",
+                str_count(all - sweep->runs), str_count(all));
     replays_close(&replays);
     return status;
 }
@@ -126,10 +120,10 @@ static int join_into_store(struct merge *merge, struct error *error)
     enum store_end end =
         store_open(&store, merge->given->store, &merge->columns, &merge->plan.settings, error);
     if (end != STORE_OPEN)
-        return end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
+        return status_of_store(end);
     int status = absorb_all(merge, store, error);
-    if (status == STATUS_HELD && sweep_read(&sweep, &merge->columns, store, &merge->range) &&
-        sweep_find_missing(&sweep, store, &merge->asked))
+    if (status == STATUS_HELD &&
+        sweep_read(&sweep, &merge->columns, store, &merge->range, &merge->asked))
         status = print_result(merge, &sweep, store);
     sweep_close(&sweep);
     return store_close(store, error) ? status : STATUS_OUTPUT;

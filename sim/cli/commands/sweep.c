@@ -5,7 +5,6 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
-#include "sim/base/stopwatch.h"
 #include "sim/base/str.h"
 #include "sim/cli/command.h"
 #include "sim/cli/one_sweep.h"
@@ -15,9 +14,7 @@
 
 struct sweep_flags {
     struct seeds_flag seeds;
-    struct {
-        uint64_t number, of; /* of 0: not given */
-    } shard;
+    uint64_t shard, shards; /* as in struct seed_range */
     struct settings_flag settings;
     const char *store, *out, *curves;
     struct output_flags output;
@@ -33,8 +30,8 @@ static bool take_shard(void *field, const char *argument, struct error *error)
         !whole_parse(slash + 1, &of) || which < 1 || which > of)
         return refuse(error, "expected a shard such as 2/8, the second of eight, got '%.60s'",
                       argument);
-    given->shard.number = (uint64_t)which;
-    given->shard.of = (uint64_t)of;
+    given->shard = (uint64_t)which - 1;
+    given->shards = (uint64_t)of;
     return true;
 }
 
@@ -65,23 +62,6 @@ static const struct flag flags[] = {
     {0},
 };
 
-static struct seed_range shard_of(const struct scenario *scenario, const struct sweep_flags *given)
-{
-    struct seeds_flag seeds = seed_range_of(&given->seeds, scenario);
-    struct seed_range range = {seeds.first, seeds.last, 0, 1};
-    if (given->shard.of > 0) {
-        range.shard = given->shard.number - 1;
-        range.shards = given->shard.of;
-    }
-    return range;
-}
-
-static bool write_curves(const struct sweep *sweep, struct file_out *file, struct error *error)
-{
-    tree_write(sweep_curves_json(sweep), file->stream);
-    return file_out_keep(file, error);
-}
-
 static int run_and_print(const char *program, struct sweep_plan *plan,
                          const struct sweep_flags *given, struct error *error)
 {
@@ -96,29 +76,28 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     }
     delivery.out = file.stream;
     struct sweep sweep;
-    struct sweep_report report = {.sweep = &sweep,
-                                  .program = program,
-                                  .file = plan->columns->scenario->file,
-                                  .settings = &given->settings.settings,
-                                  .columns = plan->columns,
-                                  .store = plan->store,
-                                  .verbose = given->output.verbose};
     objectives_warn_of_too_few_runs(plan->columns->scenario, range_count(&plan->range));
-    double since_s = wall_s();
-    plan->totals = totals_new(plan->columns, &plan->range);
-    bool ran = sweep_run(plan);
-    report.elapsed_s = wall_s() - since_s;
-    report.made = plan->made;
-    report.reused = plan->reused;
-    report.ended = interrupt_signal() ? "interrupted" : "the --budget ran out";
-    totals_finish(plan->totals, &sweep);
+    bool ran = sweep_run(plan, &sweep);
+    const char *ended = interrupt_signal() ? "interrupted" : "the --budget ran out";
     if (ran && !interrupt_signal())
         needless_evaluate_objective(&sweep.objectives, sweep.scenario, plan->jobs);
-    report.signal_status = status_unless_interrupted(0);
+    const struct sweep_report report = {.sweep = &sweep,
+                                        .program = program,
+                                        .file = sweep.scenario->file,
+                                        .settings = &given->settings.settings,
+                                        .elapsed_s = plan->elapsed_s,
+                                        .made = plan->made,
+                                        .reused = plan->reused,
+                                        .ended = ended,
+                                        .signal_status = status_unless_interrupted(0),
+                                        .store = plan->store,
+                                        .verbose = given->output.verbose};
     int status = ran ? deliver_sweep(&delivery, &report) : STATUS_OUTPUT;
     delivery_close(&delivery);
-    if (ran && given->curves && !interrupt_signal())
-        status = status_with_files(status, write_curves(&sweep, &curves_file, error));
+    if (ran && given->curves && !interrupt_signal()) {
+        tree_write(sweep_curves_json(&sweep), curves_file.stream);
+        status = status_with_files(status, file_out_keep(&curves_file, error));
+    }
     file_out_drop(&curves_file);
     sweep_close(&sweep);
     if (ran && file.beside && interrupt_signal())
@@ -136,7 +115,7 @@ static int run_with_store(const char *program, struct sweep_plan *plan,
     enum store_end end =
         store_open(&plan->store, given->store, plan->columns, &given->settings.settings, error);
     if (end != STORE_OPEN)
-        return end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
+        return status_of_store(end);
     if (!sweep_can_use_store(plan, given->store, error)) {
         store_close(plan->store, &ignored);
         return STATUS_USAGE;
@@ -145,23 +124,20 @@ static int run_with_store(const char *program, struct sweep_plan *plan,
     return store_close(plan->store, error) ? status : STATUS_OUTPUT;
 }
 
-static bool check_out(const struct sweep_flags *given, struct error *error)
-{
-    return !ends_with(given->out, ".db") ||
-           refuse(error, "raftsim sweep: --out writes text; use --store for a results file");
-}
-
 static int sweep_scenario(const char *program, const struct scenario *scenario, const void *context)
 {
     const struct sweep_flags *given = context;
     struct error error = {0};
     struct columns columns;
+    const struct seeds_flag seeds = seed_range_of(&given->seeds, scenario);
     struct sweep_plan plan = {.columns = &columns,
-                              .range = shard_of(scenario, given),
+                              .range = {seeds.first, seeds.last, given->shard, given->shards},
                               .jobs = (uint32_t)given->jobs,
                               .budget_s = (double)given->budget_ns / 1e9};
     int status = STATUS_USAGE;
-    if ((!given->out || check_out(given, &error)) && sweep_can_run(&plan.range, &error)) {
+    if (given->out && ends_with(given->out, ".db")) {
+        refuse(&error, "raftsim sweep: --out writes text; use --store for a results file");
+    } else if (sweep_can_run(&plan.range, &error)) {
         columns_open(&columns, scenario);
         /* Runs end in any order: a store, if only a temporary one, sorts the rows of CSV. */
         bool stored = given->store || given->output.format == SWEEP_CSV;
@@ -175,7 +151,7 @@ static int sweep_scenario(const char *program, const struct scenario *scenario, 
 
 static int command(int argc, char **argv)
 {
-    struct sweep_flags given = {.output.folder.command = "sweep"};
+    struct sweep_flags given = {.shards = 1, .output.folder.command = "sweep"};
     const struct scenario_command about = {&command_sweep, &given, &given.settings.settings,
                                            sweep_scenario};
     return scenario_command(&about, argc, argv);

@@ -171,12 +171,12 @@ struct judgement live_study_judgement(const struct live_study *study)
 {
     int status = live_verdict_exit_status(study->agreement);
     enum judgement_word word = judgement_word_for(status, sweep_light(&study->all, status));
-    const char *warning = IF(word == JUDGED_WARN, "%s; ", sweep_describe_pass_warning(&study->all));
+    const char *warning = IF(word == JUDGED_WARN, "%s; ", sweep_warning(&study->all).reason);
     struct subject subject = {0};
     if (study->agreement == AGREEMENT_OBJECTIVE)
         subject = subject_of_objective(NULL, deciding_objective(&study->all.objectives));
     else if (word == JUDGED_WARN || study->agreement == AGREEMENT_HARM)
-        subject = sweep_warning_subject(&study->all);
+        subject = sweep_warning(&study->all).subject;
     return judgement_about(subject, word, str("%s%s", warning, live_study_describe_verdict(study)));
 }
 

@@ -102,7 +102,8 @@ static void report_crashed_job(void *context, uint64_t job, const char *why)
     struct batch_state *batch_state = context;
     bool may_lose_a_run = !batch_state->waiting;
     must(may_lose_a_run);
-    batch_state->batch->lost(batch_state->batch->context, job, why);
+    if (batch_state->batch->lost)
+        batch_state->batch->lost(batch_state->batch->context, job, why);
     batch_state->done++;
 }
 

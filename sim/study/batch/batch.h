@@ -31,7 +31,8 @@ struct job_batch {
     /* Receives a job's result, whose bytes may be unaligned. Returns false to stop the batch. */
     bool (*take)(void *context, uint64_t job, const struct bytes *result);
     /* Called when a job kills a fresh worker process; if a used worker dies, its job is retried.
-     * `why` says how it died, such as "signal 11". batch_run_in_order never calls this. */
+     * `why` says how it died, such as "signal 11". May be NULL. batch_run_in_order never calls
+     * this. */
     void (*lost)(void *context, uint64_t job, const char *why);
     /* Called periodically, and returns whether the batch should stop. May be NULL. */
     enum workers_stop (*tick)(void *context);

@@ -89,22 +89,6 @@ struct drawn {
     double quantiles[2][BOOTSTRAP_QUANTILES_MAX];
 };
 
-static void open_outcome(struct outcome *outcome, const struct sample *sample,
-                         const struct bootstrap *plan)
-{
-    outcome->sample = sample;
-    outcome->sizes = allocate(plan->places, sizeof *outcome->sizes);
-    outcome->quantiles = allocate((size_t)plan->count * plan->draws, sizeof *outcome->quantiles);
-    for (size_t i = 0; i < sample->count; i++)
-        outcome->sizes[sample->items[i].cluster]++;
-}
-
-static void close_outcome(struct outcome *outcome)
-{
-    free(outcome->sizes);
-    free(outcome->quantiles);
-}
-
 static uint64_t drawn_size(const struct bootstrap *plan, const uint16_t *sizes)
 {
     uint64_t all = 0;
@@ -206,9 +190,11 @@ static bool is_supported(const struct sample *sample, const struct quantile_gap 
     return quantile_interval(sample->count, gap->share, gap->of, &low, &high);
 }
 
-static void fill_gap(const struct outcome *a, const struct outcome *b, struct quantile_gap *gap,
-                     const double *quantiles[2], uint32_t draws)
+static void fill_gap(const struct bootstrap *plan, size_t index, struct quantile_gap *gap)
 {
+    const struct outcome *a = &plan->outcomes[0], *b = &plan->outcomes[1];
+    const uint32_t draws = plan->draws;
+    const double *quantiles[2] = {a->quantiles + index * draws, b->quantiles + index * draws};
     double *changes = allocate(draws, sizeof *changes);
     gap->bounded = is_supported(a->sample, gap) && is_supported(b->sample, gap) &&
                    find_changes(quantiles[0], quantiles[1], draws, 0, changes);
@@ -244,15 +230,18 @@ void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct qu
     if (clusters < BOOTSTRAP_CLUSTERS_LEAST)
         return;
     plan.weights = allocate(plan.places, sizeof *plan.weights);
-    open_outcome(&outcomes[0], &samples[0], &plan);
-    open_outcome(&outcomes[1], &samples[1], &plan);
-    make_draws(&plan, workers);
-    for (uint32_t i = 0; i < count; i++) {
-        size_t at = (size_t)i * plan.draws;
-        const double *quantiles[2] = {outcomes[0].quantiles + at, outcomes[1].quantiles + at};
-        fill_gap(&outcomes[0], &outcomes[1], &gaps[i], quantiles, plan.draws);
+    for (int which = 0; which < 2; which++) {
+        outcomes[which] = (struct outcome){&samples[which], allocate(plan.places, sizeof(uint16_t)),
+                                           allocate((size_t)count * plan.draws, sizeof(double))};
+        for (size_t i = 0; i < samples[which].count; i++)
+            outcomes[which].sizes[samples[which].items[i].cluster]++;
     }
-    close_outcome(&outcomes[0]);
-    close_outcome(&outcomes[1]);
+    make_draws(&plan, workers);
+    for (uint32_t i = 0; i < count; i++)
+        fill_gap(&plan, i, &gaps[i]);
+    for (int which = 0; which < 2; which++) {
+        free(outcomes[which].sizes);
+        free(outcomes[which].quantiles);
+    }
     free(plan.weights);
 }

@@ -31,12 +31,6 @@ static uint32_t clusters_of(const struct comparison *c)
     return (uint32_t)runs_reached(c->runs);
 }
 
-/* `way`: 1 if the metric rose, -1 if it fell, or 0. */
-static enum rating rating_of_direction(const struct comparison *c, int way)
-{
-    return way ? rating_of_move(c, way > 0) : RATING_SAME;
-}
-
 static enum rating rating_of(const struct comparison *c, struct confidence bounds)
 {
     return bounds.low > 0 || bounds.high < 0 ? rating_of_move(c, bounds.low > 0) : RATING_SAME;
@@ -48,10 +42,10 @@ static enum rating rating_by_swaps(const struct comparison *c, const struct chan
     ptrdiff_t row = change - c->changes;
     if (row == CHANGE_SEED || !change->gap.known)
         return RATING_SAME;
-    return rating_of_direction(
-        c, row == CHANGE_MEAN
-               ? swap_mean(c->samples, clusters_of(c), &rarity)
-               : swap_quantile(c->samples, clusters_of(c), &compare_quantiles[row], &rarity));
+    int way = row == CHANGE_MEAN
+                  ? swap_mean(c->samples, clusters_of(c), &rarity)
+                  : swap_quantile(c->samples, clusters_of(c), &compare_quantiles[row], &rarity);
+    return way ? rating_of_move(c, way > 0) : RATING_SAME;
 }
 
 /* Returns how often one test may take chance for a change, so that all statistics of all criteria

@@ -194,6 +194,9 @@ const char *metric_interval(const struct metric *metric, struct confidence bound
 const char *plain_name(const struct comparison *comparison);
 /* "failover p99 falls from 2.48 s to 1.67 s": what changed, without a full stop. */
 const char *compare_text(const struct comparison *comparison);
+/* Returns the first percentile that compare_text names, preferring one that became worse, so that a
+ * chart can mark it. Returns CHANGES if there is none. */
+int compare_named_percentile(const struct comparison *comparison);
 /* Returns a sentence that names the first quantile with too few values to judge, if there is one.
  */
 const char *compare_unjudged_tail(const struct comparison *comparison);

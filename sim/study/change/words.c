@@ -5,7 +5,6 @@
 #include "sim/base/share.h"
 #include "sim/show/grid.h"
 #include "sim/study/change/change.h"
-#include "sim/study/change/named.h"
 
 static int decimals_of(const struct metric *metric, double number)
 {
@@ -87,6 +86,67 @@ static const char *statistic_name(const struct change *change)
     return strcmp(change->name, "p50") == 0 ? "median" : change->name;
 }
 
+/* ---- what a sentence names ---- */
+
+enum sentence_subject {
+    ABOUT_FAILED_REQUESTS,
+    ABOUT_OUTAGES,
+    ABOUT_NO_LEADER,
+    ABOUT_NO_CHANGE, /* or none that is significant */
+    ABOUT_CHANGES
+};
+
+static enum sentence_subject sentence_subject(const struct comparison *c)
+{
+    if (c->tolerance.of_failures && c->verdict != RATING_SAME)
+        return ABOUT_FAILED_REQUESTS;
+    if (c->by_outages)
+        return ABOUT_OUTAGES;
+    if (c->rates[RATE_UNENDED].sure != RATING_SAME)
+        return ABOUT_NO_LEADER;
+    return c->verdict == RATING_SAME || c->verdict == RATING_UNSURE ? ABOUT_NO_CHANGE
+                                                                    : ABOUT_CHANGES;
+}
+
+/* A sentence names p99 and the median. Another statistic stands in if these did not change. */
+static bool is_named(const struct comparison *c, int row, enum rating rating)
+{
+    const struct change *changes = c->changes;
+    if (changes[row].judged != rating)
+        return false;
+    bool slow = changes[CHANGE_P99].judged != RATING_SAME,
+         usual = changes[CHANGE_P50].judged != RATING_SAME;
+    return row == CHANGE_P99 || row == CHANGE_P50 || (row == CHANGE_P90 && !slow) ||
+           (row == CHANGE_P999 && !slow) || (row == CHANGE_MEAN && !slow && !usual) ||
+           c->verdict == RATING_MIXED;
+}
+
+/* The statistics in the order of a sentence. */
+static const int sentence_order[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
+
+/* For ABOUT_NO_CHANGE: returns the statistic whose two values the sentence gives. */
+static const struct change *named_without_change(const struct comparison *c)
+{
+    return c->seeds_needed ? &c->unsettled : &c->changes[CHANGE_P50];
+}
+
+int compare_named_percentile(const struct comparison *c)
+{
+    static const enum rating ratings[] = {RATING_WORSE, RATING_BETTER, RATING_DIFFERS};
+    enum sentence_subject subject = sentence_subject(c);
+    const char *name = c->unsettled_outages ? NULL : named_without_change(c)->name;
+    for (int row = 0; subject == ABOUT_NO_CHANGE && name && row < CHANGE_QUANTILES; row++)
+        if (strcmp(name, compare_quantiles[row].name) == 0)
+            return row;
+    for (size_t i = 0; subject == ABOUT_CHANGES && i < countof(ratings); i++)
+        for (size_t k = 0; k < countof(sentence_order); k++)
+            if (is_named(c, sentence_order[k], ratings[i]))
+                return sentence_order[k] < CHANGE_QUANTILES ? sentence_order[k] : CHANGES;
+    return CHANGES;
+}
+
+/* ---- sentences ---- */
+
 /* "failover p99 falls from 2.48 s to 1.67 s", "median failover is about 1.22 s on both sides" */
 static const char *move_text(const struct comparison *c, const char *title,
                              const struct change *change, const char *verb)
@@ -107,11 +167,13 @@ static const char *move_text(const struct comparison *c, const char *title,
 
 static const char *moves_text(const struct comparison *c, enum rating rating)
 {
-    const struct named_changes named = compare_named_changes(c, rating);
     struct strs moves = {0};
-    for (size_t i = 0; i < named.count; i++)
-        strs_add(&moves, move_text(c, i ? NULL : title_of(c), named.items[i],
-                                   named.items[i]->gap.number < 0 ? "falls" : "rises"));
+    for (size_t i = 0; i < countof(sentence_order); i++) {
+        const struct change *change = &c->changes[sentence_order[i]];
+        if (is_named(c, sentence_order[i], rating))
+            strs_add(&moves, move_text(c, moves.count ? NULL : title_of(c), change,
+                                       change->gap.number < 0 ? "falls" : "rises"));
+    }
     return strs_join(moves, ", and ");
 }
 
@@ -205,7 +267,7 @@ static const char *same_text(const struct comparison *c)
         return "A and B give identical runs";
     if (c->verdict == RATING_SAME && c->pairs && !compare_has_changed(c))
         return str("every seed gives the same %s under A and B", title_of(c));
-    const struct change *shown = compare_named_without_change(c);
+    const struct change *shown = named_without_change(c);
     const char *values =
         values_text(c, c->unsettled_outages ? "time without a leader" : title_of(c), shown);
     bool may_rise = shown->bounded && c->worse == WORSE_HIGHER && shown->gap.number < 0 &&
@@ -269,7 +331,7 @@ static const char *failures_text(const struct comparison *c)
 
 const char *compare_text(const struct comparison *c)
 {
-    enum sentence_subject subject = compare_sentence_subject(c);
+    enum sentence_subject subject = sentence_subject(c);
     if (subject == ABOUT_FAILED_REQUESTS)
         return failures_text(c);
     if (subject == ABOUT_OUTAGES)

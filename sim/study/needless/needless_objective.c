@@ -7,14 +7,6 @@
 #include "sim/study/needless/quiet.h"
 #include "sim/study/needless/shorter.h"
 
-/* Returns why an estimate of this scenario's needless elections may be too low, or NULL. */
-static const char *why_unprovable(const struct scenario *scenario)
-{
-    if (fault_omitted_from_estimate(scenario))
-        return "the estimate leaves out a recurring or lasting fault";
-    return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
-}
-
 double needless_limit(const struct scenario *scenario)
 {
     double limit = objectives_election_rate_limit(scenario);
@@ -23,13 +15,16 @@ double needless_limit(const struct scenario *scenario)
 
 bool mark_rate_unknown_if_unprovable(struct needless *found, const struct scenario *scenario)
 {
-    const char *reason =
-        objectives_election_rate_limit(scenario) > 0 ? why_unprovable(scenario) : NULL;
-    if (!reason)
+    if (objectives_election_rate_limit(scenario) == 0)
+        return false;
+    if (fault_omitted_from_estimate(scenario))
+        found->obstacle = "the estimate leaves out a recurring or lasting fault";
+    else if (delays_are_placeholders(scenario))
+        found->obstacle = "the scenario's delays were not measured";
+    else
         return false;
     found->method = NEEDLESS_UNKNOWN;
     found->bounds.high = INFINITY;
-    found->obstacle = reason;
     return true;
 }
 

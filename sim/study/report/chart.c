@@ -9,43 +9,26 @@
 
 enum { NAME_COLUMNS = 36 };
 
-#define ROW(name) &chart_##name,
-static const struct chart *const charts[] = {
-#include "sim/study/report/charts.def"
-};
-#undef ROW
-
-size_t chart_count(void)
-{
-    return countof(charts);
-}
-
-const struct chart *chart_at(size_t index)
-{
-    must(index < countof(charts));
-    return charts[index];
-}
-
 void chart_note(const struct study *study, struct diagram *diagram)
 {
-    const struct scenario *scenario = &study->own.scenario;
-    bool names_preset =
-        !study->other_count && scenario->preset && strcmp(scenario->preset, scenario->name) != 0;
+    const struct scenario *scenario = &study->own->scenario;
+    bool names_preset = study->source_count == 1 && scenario->preset &&
+                        strcmp(scenario->preset, scenario->name) != 0;
     text_add(&diagram->note, "%s",
              JOIN("; ", names_preset ? scenario->preset : "",
                   str_shortened(scenario->name, NAME_COLUMNS)));
-    text_add(&diagram->note, ", seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
-             study->own.range.last);
+    text_add(&diagram->note, ", seeds %" PRIu64 "..%" PRIu64, study->own->range.first,
+             study->own->range.last);
 }
 
 const char *chart_raft_leader_name(const struct study *study)
 {
-    return study->sweep.results.controller ? "controller" : "Raft leader";
+    return study->sweep->results.controller ? "controller" : "Raft leader";
 }
 
 const char *chart_raft_suffix(const struct study *study)
 {
-    return IF(study->sweep.results.topics, ": %s", chart_raft_leader_name(study));
+    return IF(study->sweep->results.topics, ": %s", chart_raft_leader_name(study));
 }
 
 struct drawn_samples objective_points(const struct study *study,
@@ -53,7 +36,7 @@ struct drawn_samples objective_points(const struct study *study,
 {
     enum { POINTS = 10000 };
     const struct samples samples =
-        objectives_samples(&study->sweep.pool->objectives, answer->objective);
+        objectives_samples(&study->sweep->pool->objectives, answer->objective);
     struct drawn_samples drawn = {.all = (size_t)min_u64(answer->samples, POINTS)};
     for (size_t room = 0; drawn.count < drawn.all; drawn.count++) {
         struct value value =
@@ -146,7 +129,7 @@ struct drawn_samples chart_samples(const struct sweep *sweep, const char *metric
 struct drawn_samples failover_samples(const struct study *study, const char *cause, bool partitions)
 {
     return chart_samples(
-        &study->sweep,
+        study->sweep,
         str(partitions ? "partition[%s].failover_ms" : "failover[%s].outage_ms", cause));
 }
 
@@ -160,7 +143,7 @@ double sample_at(const struct drawn_samples *samples, uint64_t percent)
  * oldest stores. The title must differ from that of failover_ms, which may be far longer. */
 static struct latency latency_of_main_cause(const struct study *study)
 {
-    const struct results *results = &study->sweep.results;
+    const struct results *results = &study->sweep->results;
     const struct result_cause *cause = results_main_failover(results);
     bool partitions = cause == results->partitions.failover;
     struct latency latency = {.title = str("First election%s", IF(results->topics, " of the %s",
@@ -174,7 +157,7 @@ static struct latency latency_of_main_cause(const struct study *study)
         latency.name = str("%s: %s", partitions ? "partitions" : "cause", cause->name);
     }
     latency.samples = cause ? failover_samples(study, cause->name, partitions)
-                            : chart_samples(&study->sweep, "startup.total_ms");
+                            : chart_samples(study->sweep, "startup.total_ms");
     return latency;
 }
 
@@ -182,11 +165,11 @@ struct latency chart_latency(const struct study *study)
 {
     struct latency latency = {
         .title = "Failover time", .metric = "failover_ms", .name = "each run's longest"};
-    size_t runs = (size_t)study->sweep.results.run_failover.count;
-    if (study->sweep.results.topics)
+    size_t runs = (size_t)study->sweep->results.run_failover.count;
+    if (study->sweep->results.topics)
         latency.title = str("Failover time of partitions or the %s", chart_raft_leader_name(study));
     if (runs)
-        latency.samples = chart_samples(&study->sweep, "failover_ms");
+        latency.samples = chart_samples(study->sweep, "failover_ms");
     latency.samples.all = (size_t)max_u64(runs, latency.samples.count);
     if (!latency.samples.count)
         latency = latency_of_main_cause(study);
@@ -198,36 +181,15 @@ struct latency chart_latency(const struct study *study)
     return latency;
 }
 
-/* ---- curves ---- */
+/* ---- sources that are compared ---- */
 
-/* With the settings that differ, if the key has room for them. */
-static const char *curve_name(const struct study *study, const struct source *source)
+const char *compared_curve_name(const struct study *study, const struct source *source)
 {
-    const char *difference = plan_difference(&study->own.scenario, &source->scenario);
+    const char *difference = plan_difference(&study->own->scenario, &source->scenario);
     bool has_room =
-        source != &study->own && study->other_count == 1 && strlen(difference) <= NAME_COLUMNS;
+        source != study->own && study->source_count == 2 && strlen(difference) <= NAME_COLUMNS;
     return str("%s%s", str_shortened(source->name, NAME_COLUMNS),
                IF(has_room, " (%s)", difference));
-}
-
-void curves_open(struct curves *curves, const struct study *study)
-{
-    *curves = (struct curves){.count = 0};
-    for (uint32_t i = 0; study->compared && i <= study->other_count; i++) {
-        const struct source *source = i ? &study->others[i - 1] : &study->own;
-        struct drawn_samples samples =
-            chart_samples(i ? &source->sweep : &study->sweep, study->compared);
-        if (!samples.count)
-            continue;
-        curves->names[curves->count] = curve_name(study, source);
-        curves->samples[curves->count++] = samples;
-    }
-}
-
-void curves_close(struct curves *curves)
-{
-    for (uint32_t i = 0; i < curves->count; i++)
-        free(curves->samples[i].items);
 }
 
 const char *compared_axis_label(const struct study *study)

@@ -21,7 +21,7 @@ enum chart_answer { ANSWERS_DETAIL, ANSWERS_WHAT, ANSWERS_WHEN, ANSWERS_HOW, ANS
 
 /* What a page says about a chart. */
 struct chart_words {
-    const char *caption;
+    const char *caption; /* how to read it: one or two sentences */
     /* If the chart has only one value, the page has this instead. It is "" if the page needs
      * neither, and NULL if the chart is shown. */
     const char *sentence;
@@ -29,23 +29,18 @@ struct chart_words {
 
 struct chart {
     const char *name;       /* of its files */
-    const char *caption;    /* how to read it: one or two sentences */
     enum chart_place place; /* unless it opens the page */
     enum chart_answer answers;
     /* Fills the diagram; adds no series where the study has nothing to show. */
-    void (*fill)(const struct study *study, struct diagram *diagram);
-    /* Instead of `fill` and `caption`, if the words depend on what is drawn. */
-    struct chart_words (*fill_and_describe)(const struct study *study, struct diagram *diagram);
-    /* Instead of those, for what is no diagram: draws it, and returns what it shows, or "". */
+    struct chart_words (*fill)(const struct study *study, struct diagram *diagram);
+    /* Instead of `fill`, for what is no diagram: draws it, and returns what it shows, or "". */
     const char *(*draw)(const struct study *study, struct site *site);
+    const char *caption; /* for `draw` */
 };
 
 #define ROW(name) extern const struct chart chart_##name;
 #include "sim/study/report/charts.def"
 #undef ROW
-
-size_t chart_count(void);
-const struct chart *chart_at(size_t index);
 
 /* ---- what several of them need ---- */
 
@@ -90,31 +85,8 @@ struct drawn_samples failover_samples(const struct study *study, const char *cau
 /* The sample at that percentile; NaN if it has not ended. */
 double sample_at(const struct drawn_samples *samples, uint64_t percent);
 
-/* The main group of the study, and that of each store it is compared with. */
-struct curves {
-    struct drawn_samples samples[OTHERS_MAX + 1];
-    const char *names[OTHERS_MAX + 1];
-    uint32_t count;
-};
-void curves_open(struct curves *curves, const struct study *study);
-void curves_close(struct curves *curves);
+/* Names the curve of a source, with the settings that differ if the key has room for them. */
+const char *compared_curve_name(const struct study *study, const struct source *source);
 const char *compared_axis_label(const struct study *study);
-
-/* ---- scatter.c: a dot for each run ---- */
-
-struct scatter {
-    struct dot {
-        uint64_t seed;
-        double ms;
-        bool failed, kept; /* kept: it has a picture */
-    } * dots;
-    size_t count, room;
-    uint64_t hidden; /* runs of a large sweep that are left out, because a dot covers them */
-    struct axis x, y;
-    const char *sentence; /* replaces the plot on the page if that shows one value; or NULL */
-};
-/* Loads one dot per run from the results file. If there are more than DOTS_MAX, overlapping dots
- * are dropped. The caller frees the dots. */
-struct scatter load_scatter_plot_dots(const struct study *study);
 
 #endif

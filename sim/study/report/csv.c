@@ -3,10 +3,7 @@
 
 #include <math.h>
 
-#include "sim/study/report/parts.h"
-#include "sim/study/report/report.h"
-
-static const char *const quantile_names[QUANTILES] = {"p50", "p90", "p99", "p999"};
+#include "sim/study/report/study.h"
 
 static void write_header(struct csv *csv)
 {
@@ -60,8 +57,8 @@ void report_write_csv(const void *of, FILE *out)
     const struct study *study = of;
     struct csv csv = {.out = out};
     write_header(&csv);
-    write_sweep(study->other_count ? study->own.name : study->own.scenario.given_name,
-                &study->sweep, &csv);
-    for (uint32_t i = 0; i < study->other_count; i++)
-        write_sweep(study->others[i].name, &study->others[i].sweep, &csv);
+    for (const struct source *one = study->sources; one < study->sources + study->source_count;
+         one++)
+        write_sweep(study->source_count > 1 ? one->name : one->scenario.given_name, &one->sweep,
+                    &csv);
 }

@@ -64,44 +64,28 @@ struct grid plan_settings(const struct scenario *scenario)
 
 /* ---- two plans ---- */
 
-static void add_change(struct strs *changes, const char *path, const cJSON *value)
-{
-    strs_add(changes, str("%s=%s", path, value ? words_of(value) : "(not given)"));
-}
-
-static void compare(const cJSON *first, const cJSON *second, const char *path,
-                    struct strs *changes);
-
-static void compare_members(const cJSON *first, const cJSON *second, const char *path,
-                            struct strs *changes)
-{
-    int position = 0;
-    for (const cJSON *member = first->child; member; member = member->next) {
-        const cJSON *other = member->string ? json_member(second, member->string)
-                                            : cJSON_GetArrayItem(second, position);
-        const char *name = path_of(path, member, position++);
-        if (*path || is_setting(member->string))
-            compare(member, other, name, changes);
-    }
-    for (const cJSON *member = second->child; member; member = member->next) {
-        if (!member->string || json_member(first, member->string))
-            continue;
-        const char *name = path_of(path, member, 0);
-        if (*path || is_setting(member->string))
-            add_change(changes, name, member);
-    }
-}
-
+/* Lists what `second` changes. Either value may be NULL, for a key that is not given. */
 static void compare(const cJSON *first, const cJSON *second, const char *path, struct strs *changes)
 {
-    bool both = second && cJSON_IsObject(first) && cJSON_IsObject(second);
-    both = both || (second && cJSON_IsArray(first) && cJSON_IsArray(second) &&
-                    cJSON_GetArraySize(first) == cJSON_GetArraySize(second));
-    bool same = second && strcmp(json_str(first), json_str(second)) == 0;
-    if (!same && both)
-        compare_members(first, second, path, changes);
-    else if (!same)
-        add_change(changes, path, second);
+    bool has_same_form = (cJSON_IsObject(first) && cJSON_IsObject(second)) ||
+                         (cJSON_IsArray(first) && cJSON_IsArray(second) &&
+                          cJSON_GetArraySize(first) == cJSON_GetArraySize(second));
+    if (!has_same_form) {
+        if (!first || !second || strcmp(json_str(first), json_str(second)) != 0)
+            strs_add(changes, str("%s=%s", path, second ? words_of(second) : "(not given)"));
+        return;
+    }
+    int position = 0;
+    for (const cJSON *member = first->child; member; member = member->next, position++)
+        if (*path || is_setting(member->string))
+            compare(member,
+                    member->string ? json_member(second, member->string)
+                                   : cJSON_GetArrayItem(second, position),
+                    path_of(path, member, position), changes);
+    for (const cJSON *member = second->child; member; member = member->next)
+        if (member->string && !json_member(first, member->string) &&
+            (*path || is_setting(member->string)))
+            compare(NULL, member, path_of(path, member, 0), changes);
 }
 
 const char *plan_difference(const struct scenario *first, const struct scenario *second)

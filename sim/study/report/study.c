@@ -1,12 +1,59 @@
 #include "sim/study/report/study.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/show/ending.h"
+#include "sim/stored/results/scenario.h"
 #include "sim/study/compare/cards.h"
-#include "sim/study/compare/limit_charts.h"
 #include "sim/study/table/worst.h"
+
+/* ---- sources ---- */
+
+enum store_end source_open(struct source *source, const char *path, struct error *error)
+{
+    const struct store_plan *plan = &source->plan;
+    const char *name = path_basename(path), *end = strstr(name, ".db");
+    source->name = end ? str("%.*s", (int)(end - name), name) : name;
+    if (!store_plan_read(&source->plan, path, error) ||
+        !store_read_scenario(&source->scenario, &source->plan, error))
+        return STORE_REFUSED;
+    source->range = (struct seed_range){plan->first, plan->last, 0, 1};
+    source->path = path;
+    columns_open(&source->columns, &source->scenario);
+    hide_folder_of_scenario(&source->scenario);
+    return store_open_to_read(&source->store, path, &source->columns, error);
+}
+
+enum store_end source_make(struct source *source, const char *path, struct run_cache *cache,
+                           const struct settings *settings, struct error *error)
+{
+    source->name = source->scenario.name;
+    source->path = path;
+    columns_open(&source->columns, &source->scenario);
+    enum store_end end =
+        cache ? run_cache_open(cache, &source->store, &source->columns, settings, error)
+              : store_open(&source->store, path, &source->columns, settings, error);
+    if (end == STORE_OPEN && cache && cache->is_own)
+        store_omit_starts(source->store); /* no page shows them */
+    hide_folder_of_scenario(&source->scenario);
+    return end;
+}
+
+/* Names each source after its scenario, unless another source has a scenario of that name. */
+static void name_sources(struct study *study)
+{
+    struct source *end = study->sources + study->source_count;
+    for (struct source *source = study->sources; source < end; source++) {
+        uint32_t alike = 0;
+        for (const struct source *other = study->sources; other < end; other++)
+            alike += strcmp(other->scenario.name, source->scenario.name) == 0;
+        if (alike == 1)
+            source->name = source->scenario.name;
+    }
+}
 
 /* ---- groups ---- */
 
@@ -35,24 +82,24 @@ static bool comes_before(const struct group *group, const struct group *other)
     return group->partitions == other->partitions && group->slowness_us > other->slowness_us;
 }
 
-static void add_group(struct study *study, const char *kind, const char *cause, struct group group)
+static void add_group(struct study *study, const char *cause, struct group group)
 {
-    group.name = *cause ? str("%s[%s]", kind, cause) : kind;
-    const struct elector_rules *rules = study->own.scenario.elector;
+    group.name = *cause ? sweep_cause_group(group.partitions, cause) : COLD_START_GROUP;
+    const struct elector_rules *rules = study->own->scenario.elector;
     group.what = group.partitions             ? "Partition failover"
                  : rules && rules->controller ? "Time without a controller"
                                               : "Time without a leader";
-    group.total = sweep_find(&study->sweep, str("%s.total_ms", group.name));
+    group.total = sweep_find(study->sweep, str("%s.total_ms", group.name));
     group.count = group.total ? group.total->count + group.total->unended : 0;
     uint32_t at = study->group_count;
     if (group.count == 0)
         return;
     /* The cause "crash" is every end of a process, but its words fit only a real crash. */
-    uint32_t endings = ways_leader_process_can_end(&study->own.scenario, group.partitions);
+    uint32_t endings = ways_leader_process_can_end(&study->own->scenario, group.partitions);
     if (strcmp(cause, cause_name(CAUSE_CRASH)) == 0 && endings != 1U << ENDING_CRASH)
         group.words = str("after the leader%s %s", IF(group.partitions, "'s broker"),
                           describe_how_processes_ended(endings));
-    const struct results *results = &study->sweep.results;
+    const struct results *results = &study->sweep->results;
     const struct leader_results *leaders = group.partitions ? &results->partitions : &results->raft;
     for (uint32_t i = 0; i < leaders->cause_count; i++)
         if (strcmp(leaders->failover[i].name, cause) == 0)
@@ -68,16 +115,15 @@ static void find_groups(struct study *study)
 {
     for (enum partition_cause cause = PARTITION_LOST_START + 1; cause < PARTITION_CAUSE_COUNT;
          cause++)
-        add_group(study, "partition", partition_cause_name(cause),
+        add_group(study, partition_cause_name(cause),
                   (struct group){.words = of_partitions[cause].words,
                                  .loss = of_partitions[cause].loss,
                                  .partitions = true});
     for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
-        add_group(study, "failover", cause_name(cause),
+        add_group(study, cause_name(cause),
                   (struct group){.words = cause_info(cause)->when, .loss = true});
     if (study->group_count == 0)
-        add_group(study, COLD_START_GROUP, "",
-                  (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
+        add_group(study, "", (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
 }
 
 const struct group *study_group(const struct study *study, bool partitions)
@@ -95,116 +141,102 @@ const struct group *study_main_group(const struct study *study)
                                                                                  : raft;
 }
 
-/* The first of the others that the metric says nothing about; NULL: all have it. */
-static const struct source *without(const struct study *study)
+/* ---- what the sources are compared by ---- */
+
+/* Sets the metric to compare by. Returns the first other source that lacks it, or NULL. */
+static const struct source *compare_by(struct study *study, const char *metric, const char *words)
 {
-    for (uint32_t i = 0; i < study->other_count; i++) {
-        const struct summary *summary = sweep_find(&study->others[i].sweep, study->compared);
+    study->compared = metric;
+    study->compared_words = words;
+    for (uint32_t i = 1; i < study->source_count; i++) {
+        const struct summary *summary = sweep_find(&study->sources[i].sweep, metric);
         if (!summary || !summary->count)
-            return &study->others[i];
+            return &study->sources[i];
     }
     return NULL;
 }
 
 bool study_shares_definitions(const struct study *study, const struct sweep *other)
 {
-    return study->sweep.has_old_figures == other->has_old_figures;
+    return study->sweep->has_old_figures == other->has_old_figures;
 }
 
 static bool check_same_definitions(const struct study *study, struct error *error)
 {
-    for (uint32_t i = 0; i < study->other_count; i++)
-        if (!study_shares_definitions(study, &study->others[i].sweep))
+    for (uint32_t i = 1; i < study->source_count; i++)
+        if (!study_shares_definitions(study, &study->sources[i].sweep))
             return refuse(error,
                           "cannot compare with %s, whose version of raftsim defines " RESULTS_WAIT
                           " differently; repeat the older sweep",
-                          study->others[i].path);
+                          study->sources[i].path);
     return true;
 }
 
-bool study_compare(struct study *study, struct error *error)
+/* Compares the outages of the main group, or all outages if a source has none with that cause. */
+static bool choose_comparison(struct study *study, struct error *error)
 {
     const struct group *group = study_main_group(study);
-    if (!group || !study->other_count)
+    if (!group || study->source_count == 1)
         return true;
-    /* report_write_page finds a store that has failed. */
-    for (struct source *other = study->others; other < study->others + study->other_count; other++)
-        sweep_read(&other->sweep, &other->columns, other->store, &other->range);
     /* A fault that costs no leader shows only in the clients' wait. */
-    const struct results *results = &study->sweep.results;
-    study->compared = RESULTS_WAIT;
-    study->compared_words = "longest client wait of each run";
-    if (strcmp(group->name, COLD_START_GROUP) == 0 && results->waits.count && !without(study) &&
-        !is_about_cold_start(&(struct subject){0}, results, &study->own.scenario))
+    const struct results *results = &study->sweep->results;
+    if (strcmp(group->name, COLD_START_GROUP) == 0 && results->waits.count &&
+        !is_about_cold_start(&(struct subject){0}, results, &study->own->scenario) &&
+        !compare_by(study, RESULTS_WAIT, "longest client wait of each run"))
         return check_same_definitions(study, error);
-    study->compared = group->total->name;
-    study->compared_words = group->words;
-    if (!without(study))
+    if (!compare_by(study, group->total->name, group->words))
         return true;
-    study->compared = study_group(study, true) ? "partition.total_ms" : "failover.total_ms";
-    study->compared_words = "all outages";
-    const struct source *none = without(study);
-    return !none || refuse(error, "%s has no %s to compare with", none->path, study->compared);
+    const struct source *lacking =
+        compare_by(study, study_group(study, true) ? "partition.total_ms" : "failover.total_ms",
+                   "all outages");
+    return !lacking ||
+           refuse(error, "%s has no %s to compare with", lacking->path, study->compared);
 }
 
-/* ---- the whole ---- */
-
-bool study_read(struct study *study)
+enum store_end study_read(struct study *study, struct error *error)
 {
-    struct source *own = &study->own;
-    bool summed = study->sweep.scenario != NULL;
-    if (!summed && (!sweep_read(&study->sweep, &own->columns, own->store, &own->range) ||
-                    !sweep_find_missing(&study->sweep, own->store, &own->plan.asked)))
-        return false;
-    study->report.sweep = &study->sweep;
+    for (struct source *one = study->sources; one < study->sources + study->source_count; one++)
+        if (!one->sweep.scenario && !sweep_read(&one->sweep, &one->columns, one->store, &one->range,
+                                                one == study->own ? &one->plan.asked : NULL)) {
+            refuse(error, "%s", store_error(one->store));
+            return STORE_FAILED;
+        }
+    name_sources(study);
     find_groups(study);
-    return true;
+    const struct source *own = study->own;
+    if (!study->sweep->runs)
+        refuse(error, "%s has no runs for seeds %" PRIu64 "..%" PRIu64, own->path, own->range.first,
+               own->range.last);
+    return study->sweep->runs && choose_comparison(study, error) ? STORE_OPEN : STORE_REFUSED;
 }
+
+/* ---- the runs to show ---- */
 
 static void choose_subject(struct study *study)
 {
-    const struct results *results = &study->sweep.results;
-    const struct scenario *scenario = &study->own.scenario;
+    const struct results *results = &study->sweep->results;
+    const struct scenario *scenario = &study->own->scenario;
     bool has_phases = study->group_count && strcmp(study->groups->name, COLD_START_GROUP) != 0;
     study->subject = subject_of_page(sweep_judgement(&study->report).subject, results, scenario);
     study->omits_cold_start =
         !has_phases && !is_about_cold_start(&study->subject, results, scenario);
 }
 
-/* Returns the seed of the row with the highest value in that column. */
-static uint64_t seed_of_highest(const struct study *study, const char *table, const char *column)
+/* Also loads the scatter plot. If no run failed or had an outage, the page needs a run to show all
+ * the same. */
+static struct chosen_run choose_worst_run(struct study *study)
 {
-    const struct sweep *sweep = &study->sweep;
-    sqlite3_stmt *row =
-        store_prepare(study->own.store, "SELECT seed FROM %s %s ORDER BY \"%s\" DESC, seed LIMIT 1",
-                      table, range_where(&sweep->range), column);
-    uint64_t seed = store_step(study->own.store, row) ? (uint64_t)sqlite3_column_int64(row, 0)
-                                                      : sweep->range.first;
-    sqlite3_finalize(row);
-    return seed;
-}
-
-bool study_ranks_by_wait(const struct study *study)
-{
-    return !study->sweep.worst_count && study->omits_cold_start && study->sweep.results.waits.count;
-}
-
-static uint64_t worst_seed(const struct study *study, const char **name)
-{
-    const struct chosen_run run = worst_run_of(&study->sweep);
-    *name = run.name;
-    if (run.name)
-        return run.seed;
-    if (study_ranks_by_wait(study)) {
-        *name = "longest wait";
-        return seed_of_highest(study, "run", RESULTS_WAIT);
-    }
-    if (study->omits_cold_start) {
-        *name = "run with the most terms";
-        return seed_of_highest(study, "run", "terms.begun");
-    }
-    *name = "slowest start";
-    return seed_of_highest(study, "episode", "total_ms");
+    const struct sweep *sweep = study->sweep;
+    bool by_wait = !sweep->worst_count && study->omits_cold_start && sweep->results.waits.count;
+    uint64_t highest = scatter_load(study, by_wait);
+    const struct chosen_run worst = worst_run_of(sweep);
+    if (worst.name)
+        return worst;
+    if (by_wait || !study->omits_cold_start)
+        return (struct chosen_run){highest, by_wait ? "longest wait" : "slowest start"};
+    const struct metric_ref terms = metric_named("terms.begun");
+    return (struct chosen_run){pool_worst_seed(sweep->pool, &terms, false, sweep->range.first),
+                               "run with the most terms"};
 }
 
 bool study_keeps(const struct study *study, uint64_t seed)
@@ -251,18 +283,20 @@ static void check_failures_repeat(struct sweep *sweep, struct run *run)
 
 void study_choose_runs(struct study *study)
 {
-    const struct sweep *sweep = &study->sweep;
+    const struct sweep *sweep = study->sweep;
     struct run *run = run_new();
     /* A results file is judged as it was stored, whatever the user's code does now. */
-    if (scenario_runs_user_code(sweep->scenario) && !study->own.plan.file)
-        check_failures_repeat(&study->sweep, run);
+    if (scenario_runs_user_code(sweep->scenario) && !study->own->plan.file)
+        check_failures_repeat(study->sweep, run);
     choose_subject(study);
-    study->worst_seed = worst_seed(study, &study->worst_name);
+    const struct chosen_run worst = choose_worst_run(study);
+    study->worst_seed = worst.seed;
+    study->worst_name = worst.name;
     keep(study, study->worst_seed);
     if (study_keeps(study, study->worst_seed)) {
         study->worst = run;
         study->strip = strip_new();
-        run_execute(run, &study->own.scenario, study->worst_seed,
+        run_execute(run, &study->own->scenario, study->worst_seed,
                     &(struct run_options){.subscribe = strip_open,
                                           .context = study->strip,
                                           .requests = request_columns_watcher(&study->requests)});
@@ -278,9 +312,10 @@ void study_choose_runs(struct study *study)
             keep(study, sweep->groups[i].seed);
     for (uint32_t i = 0; i < sweep->worst_count; i++)
         keep(study, sweep->worst[i].seed);
+    scatter_thin(study);
 }
 
-void study_close(struct study *study)
+bool study_close(struct study *study, struct error *error)
 {
     if (study->worst) {
         request_columns_close(&study->requests);
@@ -288,5 +323,14 @@ void study_close(struct study *study)
         run_free(study->worst);
     }
     replays_close(&study->replays);
-    sweep_close(&study->sweep);
+    free(study->scatter.dots);
+    bool saved = true;
+    for (struct source *one = study->sources; one < study->sources + study->source_count; one++) {
+        saved &= !one->store || store_close(one->store, error);
+        sweep_close(&one->sweep);
+        columns_close(&one->columns);
+        scenario_close(&one->scenario);
+        store_plan_close(&one->plan);
+    }
+    return saved;
 }

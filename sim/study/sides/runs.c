@@ -121,12 +121,9 @@ uint64_t run_fingerprint(const struct run *run, const struct columns *columns)
 
 /* What a worker sends after the columns of a run. */
 struct judged {
-    uint64_t fingerprint;
-    double common_failed_share;
+    struct run_facts facts; /* without what the columns have */
     struct hidden_outages hidden;
-    uint32_t verdict;
-    bool absent, library_failed;
-    struct run_account account;
+    bool library_failed;
 };
 
 static float amount_of(const struct run *run, const struct metric_ref *ref)
@@ -196,15 +193,15 @@ static void take_checks(const struct run *run, struct run_account *account)
 static void take_verdict(const struct run *run, struct judged *judged)
 {
     const struct account *account = &run->account;
-    judged->verdict = run_is_only_untested(run) ? VERDICT_PASS : run->verdict;
+    judged->facts.verdict = run_is_only_untested(run) ? VERDICT_PASS : run->verdict;
     judged->library_failed = judge_library_failed(&run->cluster->stream->judge);
-    judged->absent = run->liveness_absent;
-    judged->account.harms = account->harms;
-    judged->account.expected = account->expected;
-    judged->account.outweighed = account->outweighed;
-    judged->account.open = account->open;
-    judged->account.gave_up = account->open && run_extra_time_ns(run);
-    take_checks(run, &judged->account);
+    judged->facts.absent = run->liveness_absent;
+    judged->facts.account.harms = account->harms;
+    judged->facts.account.expected = account->expected;
+    judged->facts.account.outweighed = account->outweighed;
+    judged->facts.account.open = account->open;
+    judged->facts.account.gave_up = account->open && run_extra_time_ns(run);
+    take_checks(run, &judged->facts.account);
 }
 
 bool matches_given_run(const struct side *given, uint64_t job, const struct run_account *account)
@@ -236,21 +233,21 @@ static void judge_side(const struct runs *runs, const struct side *side, const s
         uint32_t unexpected = account_unexpected(&run->account);
         if (run->why[0]) /* the run may be undecided without --strict */
             again = side->plan;
-        else if (judged->verdict == VERDICT_EXPECTATION && !judged->account.missed &&
+        else if (judged->facts.verdict == VERDICT_EXPECTATION && !judged->facts.account.missed &&
                  !harms_that_fail(unexpected, false))
-            judged->verdict = VERDICT_PASS;
+            judged->facts.verdict = VERDICT_PASS;
     }
     if (runs->saved_limits &&
-        !matches_given_run(&runs->sides[0], run->seed - runs->first, &judged->account))
+        !matches_given_run(&runs->sides[0], run->seed - runs->first, &judged->facts.account))
         again = runs->saved_limits;
-    if (!again || judged->verdict <= VERDICT_LIVENESS)
+    if (!again || judged->facts.verdict <= VERDICT_LIVENESS)
         return;
     run_execute(spare, again, run->seed, NULL);
     if (run_needs_confirming(spare))
         run_repeat(spare, NULL);
     *judged = measured;
     if (again == runs->saved_limits)
-        measure_harms(runs, spare, &judged->account);
+        measure_harms(runs, spare, &judged->facts.account);
     take_verdict(spare, judged);
 }
 
@@ -261,14 +258,14 @@ static void pack_side(const struct runs *runs, const struct side *side, struct r
     memset(&judged, 0, sizeof judged); /* its padding is sent too */
     judged.hidden = run->yardstick.hidden;
     if (!runs->metrics_only) {
-        judged.fingerprint = run_fingerprint(run, &side->columns);
-        measure_ack_risks(run, &judged.account);
-        measure_harms(runs, run, &judged.account);
+        judged.facts.fingerprint = run_fingerprint(run, &side->columns);
+        measure_ack_risks(run, &judged.facts.account);
+        measure_harms(runs, run, &judged.facts.account);
     }
     if (side->common_flows) {
         const struct client_flow *worst =
             flow_with_most_failures(measures_service(run->measures), side->common_flows);
-        judged.common_failed_share = worst ? failed_share_of(worst) : (double)NAN;
+        judged.facts.common_failed_share = worst ? failed_share_of(worst) : (double)NAN;
     }
     columns_pack(&side->columns, run, result);
     judge_side(runs, side, run, world, &judged);
@@ -313,19 +310,15 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
 
 /* ---- in the parent ---- */
 
-/* A scenario without topics has none of their metrics. */
-static double value_in(const struct side *side, const double *values, const struct metric_ref *ref)
-{
-    uint32_t column = columns_find(&side->columns, ref);
-    return column == NO_COLUMN ? (double)NAN : values[column];
-}
-
 static void take_values(struct runs *runs, struct side *side, uint64_t job,
                         const struct result *run)
 {
     struct run_facts *facts = &side->facts[job];
-    facts->failed_terms = (uint32_t)value_in(side, run->values, &runs->failed_terms);
-    facts->unplanned = (uint32_t)value_in(side, run->values, &runs->unplanned);
+    facts->done = true;
+    facts->broken = run->broken;
+    facts->simulated_ns = rate_divisor_ns(side->plan, run->end_ns);
+    facts->failed_terms = (uint32_t)run->values[columns_find(&side->columns, &runs->failed_terms)];
+    facts->unplanned = (uint32_t)run->values[columns_find(&side->columns, &runs->unplanned)];
     for (uint32_t i = 0; i < side->columns.run_count; i++)
         side->largest[i] = fmax(side->largest[i], run->values[i]);
     pool_add(side->measured, run);
@@ -341,9 +334,9 @@ static void take_values(struct runs *runs, struct side *side, uint64_t job,
 static void add_to_totals(const struct runs *runs, struct side *side, struct result run,
                           const struct judged *judged)
 {
-    run.verdict = judged->verdict;
-    run.harms = judged->account.harms;
-    run.expected = judged->account.expected;
+    run.verdict = judged->facts.verdict;
+    run.harms = judged->facts.account.harms;
+    run.expected = judged->facts.account.expected;
     if (runs->with_results)
         totals_add(side->totals, &run);
     else
@@ -360,14 +353,7 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
     const struct bytes columns = {.data = packed->data, .size = size};
     const struct result *run = unpack_run(&runs->unpacking, &side->columns, &columns);
     add_to_totals(runs, side, *run, &judged);
-    side->facts[job] = (struct run_facts){.done = true,
-                                          .broken = run->broken,
-                                          .absent = judged.absent,
-                                          .verdict = judged.verdict,
-                                          .simulated_ns = rate_divisor_ns(side->plan, run->end_ns),
-                                          .common_failed_share = judged.common_failed_share,
-                                          .fingerprint = judged.fingerprint,
-                                          .account = judged.account};
+    side->facts[job] = judged.facts;
     side->library_failures += judged.library_failed;
     if (run->rule[0] && (!side->rule[0] || run->seed < side->broken_seed)) {
         side->broken_seed = run->seed;

@@ -53,9 +53,9 @@ static const char *group_reason(const struct sweep *sweep, const struct failure_
 {
     if (group->harm < HARM_COUNT)
         return str("%s%s", sweep_harm_text(sweep, group->harm), harm_failure_note(group->harm));
-    bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
+    bool has_detail = group_is_of_own_code(group) || group->verdict == VERDICT_UNDECIDED;
     return str("%s %s%s", sweep_group_failure(sweep, group), sweep_runs_text(sweep, group->runs),
-               IF(own_code || group->verdict == VERDICT_UNDECIDED, ": %s", group->detail));
+               IF(has_detail, ": %s", group->detail));
 }
 
 /* Returns the first group of runs that failed with this exit status, or NULL. */
@@ -132,40 +132,19 @@ bool sweep_deciding_seed(const struct sweep *sweep, uint64_t *seed)
 
 static struct subject subject_of_group(const struct sweep *sweep, const struct failure_group *group)
 {
+    if (group->harm < HARM_COUNT)
+        return subject_of_harm(NULL, group->harm);
     const struct expectation *check = sweep_group_check(sweep, group);
     return check ? subject_of_failed_check(check)
                  : subject_of_failed_runs((enum verdict)group->verdict, group->rule);
 }
 
-static struct subject sweep_subject(const struct sweep *sweep)
-{
-    if (sweep_light(sweep, sweep_status_of_runs(sweep)) == LIGHT_AMBER)
-        return sweep_warning_subject(sweep);
-    const struct sweep_grounds grounds = sweep_grounds(sweep);
-    if (grounds.harm < HARM_COUNT)
-        return subject_of_harm(NULL, grounds.harm);
-    if (grounds.group)
-        return subject_of_group(sweep, grounds.group);
-    if (grounds.check)
-        return subject_of_check(NULL, grounds.check);
-    return grounds.objective ? subject_of_objective(NULL, grounds.objective) : (struct subject){0};
-}
-
-static const char *failure_reason(const struct sweep *sweep, int status)
-{
-    const struct sweep_grounds grounds = failure_grounds(sweep, status);
-    if (grounds.group)
-        return group_reason(sweep, grounds.group);
-    return grounds.check ? sweep_check_reason(grounds.check)
-                         : objective_reason_text(grounds.objective);
-}
-
-static const char *pass_reason(const struct sweep *sweep)
+/* `objective` is the one to quote, or NULL. */
+static const char *pass_reason(const struct sweep *sweep, const struct objective_answer *objective)
 {
     bool has_checks = sweep->scenario->expect.count || sweep->scenario->sweep_expect.count;
     bool accepts = sweep->scenario->accept.count;
     const char *runs = str_counted(sweep->runs, "run"), *reason;
-    const struct objective_answer *objective = sweep_grounds(sweep).objective;
     if (objective)
         reason = objective_reason_text(objective);
     else if (accepts)
@@ -181,17 +160,21 @@ static struct judgement judge_runs(const struct sweep *sweep)
 {
     int status = sweep_status_of_runs(sweep);
     enum light light = sweep_light(sweep, status);
-    struct judgement judgement =
-        judgement_about(sweep_subject(sweep), judgement_word_for(status, light),
-                        light == LIGHT_RED     ? failure_reason(sweep, status)
-                        : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
-                                               : pass_reason(sweep));
-    enum harm_id first = harms_first_in_table(judgement.subject.harms);
-    if (light == LIGHT_AMBER && first < HARM_COUNT && sweep_unexpected_harms(sweep))
-        judgement.deciding_length = strlen(/* the warning goes on to list all harms */
-                                           JOIN("; ", overtaken_fault_warning(&sweep->objectives),
-                                                sweep_harm_text(sweep, first)));
-    return judgement;
+    if (light == LIGHT_AMBER)
+        return sweep_warning(sweep);
+    enum judgement_word word = judgement_word_for(status, light);
+    const struct sweep_grounds grounds = sweep_grounds(sweep);
+    if (grounds.group)
+        return judgement_about(subject_of_group(sweep, grounds.group), word,
+                               group_reason(sweep, grounds.group));
+    if (grounds.check)
+        return judgement_about(subject_of_check(NULL, grounds.check), word,
+                               sweep_check_reason(grounds.check));
+    return judgement_about(grounds.objective ? subject_of_objective(NULL, grounds.objective)
+                                             : (struct subject){0},
+                           word,
+                           light == LIGHT_RED ? objective_reason_text(grounds.objective)
+                                              : pass_reason(sweep, grounds.objective));
 }
 
 struct judgement sweep_judgement(const struct sweep_report *report)

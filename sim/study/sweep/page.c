@@ -1,6 +1,8 @@
 #include "sim/study/sweep/page.h"
 
 #include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
@@ -10,6 +12,9 @@
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
+
+/* Where the text begins after a label. */
+enum { NOTES_COLUMN = 11, TERMS_COLUMN = 21 };
 
 const char *sweep_command(const struct sweep_report *report, const char *command)
 {
@@ -22,23 +27,6 @@ const char *sweep_seed_command(const struct sweep_report *report, const char *co
     if (!replays_can_offer(report->replays, seed))
         return NULL;
     return str("%s --seed %" PRIu64, sweep_command(report, command), seed);
-}
-
-/* ---- what it is about ---- */
-
-static void print_settings(const struct sweep *sweep, struct doc *doc)
-{
-    doc_print(doc, "\n");
-    DOC_SAY(doc, sweep->scenario->description);
-    DOC_SAY(doc, str("%s. Tables show times in ms, with 95 %% intervals in brackets.",
-                     settings_words(sweep->scenario)));
-}
-
-static void print_caveats(const struct scenario *scenario, struct doc *doc)
-{
-    DOC_SAY(doc, early_stop_warning(scenario));
-    DOC_SAY(doc, system_start_warning(scenario));
-    print_slow_reconnect_warning(scenario, "", 0, doc);
 }
 
 /* ---- the verdict ---- */
@@ -56,32 +44,33 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
     }
 }
 
-/* A sweep does not count the runs that break an accepted rule, so it must not call them safe. */
-static const char *sweep_safe_word(const struct sweep *sweep)
-{
-    return sweep->scenario->accept.count ? "safe except for accepted rules" : "safe";
-}
-
-/* Only a user's elector fails liveness when a partition gets no leader. */
-static const char *live_word(const struct sweep *sweep)
-{
-    const struct elector_rules *elector = sweep->scenario->elector;
-    bool outages = sweep->live && sweep->harms[HARM_long_outage].runs;
-    return elector && !elector->build && outages ? "with Raft live" : "live";
-}
-
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
-    uint64_t harmed = sweep_count_harm_failures(sweep), lost = sweep->harms[HARM_data_lost].runs;
-    uint64_t safe = sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED];
-    struct strs counts =
-        STRS(str_counted(sweep->runs, "run"), str("%s %s", str_count(safe), sweep_safe_word(sweep)),
-             str("%s %s", str_count(sweep->live), live_word(sweep)),
-             IF(lost, "%s %s", str_count(lost),
-                lost_writes_are_all_offline(sweep->lost) ? "left data offline" : "lost data"),
-             str("%s undecided", str_count(sweep->verdicts[VERDICT_UNDECIDED])),
-             sweep_describe_failed_runs(sweep),
-             IF(harmed, "%s had an unexpected harm", str_count(harmed)));
+    uint64_t harmed = 0, lost = sweep->harms[HARM_data_lost].runs;
+    for (size_t i = 0; i < sweep->group_count; i++)
+        if (sweep->groups[i].verdict == VERDICT_EXPECTATION && sweep->groups[i].harm < HARM_COUNT)
+            harmed += sweep->groups[i].runs;
+    uint64_t failed = sweep->verdicts[VERDICT_EXPECTATION] - harmed;
+    for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
+        failed += sweep->missed_objective[verdict];
+    bool missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED) != NULL;
+    /* Only a user's elector fails liveness when a partition gets no leader. */
+    const struct elector_rules *elector = sweep->scenario->elector;
+    bool only_raft_is_live =
+        elector && !elector->build && sweep->live && sweep->harms[HARM_long_outage].runs;
+    struct strs counts = STRS(
+        str_counted(sweep->runs, "run"),
+        /* A sweep does not count the runs that break an accepted rule. */
+        str("%s safe%s", str_count(sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED]),
+            IF(sweep->scenario->accept.count, " except for accepted rules")),
+        str("%s %slive", str_count(sweep->live), IF(only_raft_is_live, "with Raft ")),
+        IF(lost, "%s %s", str_count(lost),
+           lost_writes_are_all_offline(sweep->lost) ? "left data offline" : "lost data"),
+        str("%s undecided", str_count(sweep->verdicts[VERDICT_UNDECIDED])),
+        /* Runs may miss an objective only together. */
+        IF(failed || !missed, "%s failed a check%s", str_count(failed),
+           IF(missed, " or objective")),
+        IF(harmed, "%s had an unexpected harm", str_count(harmed)));
     doc_print(doc, "\n");
     for (size_t i = 0; i < counts.count; i++)
         doc_item(doc, 0, i ? 3 : 0, counts.items[i]);
@@ -89,20 +78,89 @@ static void print_counts(const struct sweep *sweep, struct doc *doc)
     DOC_SAY(doc, sweep_describe_liveness_checks(sweep));
 }
 
+/* ---- what the three main results omit ---- */
+
+static const char *time_text(struct estimate ms)
+{
+    return result_time_text((struct result_time){ms.at.known, ms.at_least, .ms = ms.at.number});
+}
+
+/* Returns the distribution, such as "p50 8.21 s, p99 9.3 s, longest 9.4 s". */
+static const char *distribution_text(const struct summary *summary)
+{
+    return str("p50 %s, p99 %s, longest %s", time_text(summary->quantiles[0]),
+               time_text(summary->quantiles[2]), time_text(sweep_max(summary)));
+}
+
+static const char *describe_lost_records(const struct sweep *sweep)
+{
+    const struct summary *lost = sweep_find(sweep, "produce.lost");
+    if (!lost || !(lost->max.number > 0))
+        return "";
+    return str("%s, up to %s per run", str_counted(summary_total(lost), "acknowledged record"),
+               str_count((uint64_t)lost->max.number));
+}
+
+static const char *describe_snapshot_catch_up(const struct sweep *sweep)
+{
+    const struct summary *sent = sweep_find(sweep, "snapshots.sent");
+    const struct summary *behind = sweep_find(sweep, "snapshots.behind");
+    const struct summary *time = sweep_find(sweep, "snapshots.catch_up_ms");
+    if (!sent || !behind || !time || !(sent->max.number > 0))
+        return "";
+    uint64_t followers = summary_total(behind);
+    return SENTENCES(IF(followers, "%s had NOT CAUGHT UP when %s ended.",
+                        str_counted(followers, "follower"),
+                        followers == 1 ? "its run" : "their runs"),
+                     str("Leaders sent %s per run on average. Longest catch-up per run: %s",
+                         str_number(sent->mean.number, 1), distribution_text(time)));
+}
+
+/* A partition can also be unable to commit while it has a leader. */
+static const char *describe_partition_outages(const struct sweep *sweep, bool verbose)
+{
+    const struct summary *outage = sweep_find(sweep, "partition.longest_outage_ms");
+    const struct leader_results *leaders = &sweep->results.partitions;
+    return IF(sweep->partition_outages &&
+                  (verbose || !leaders->cause_count || outage->max_at_least ||
+                   outage->max.number > 1.1 * leaders->failover[0].times.longest.ms),
+              "A partition could not commit writes in %s of %s. Longest outage per run: %s",
+              str_count(sweep->partition_outages), str_counted(sweep->runs, "run"),
+              distribution_text(outage));
+}
+
+struct outage_notes sweep_outage_notes(const struct sweep *sweep, bool verbose)
+{
+    return (struct outage_notes){describe_lost_records(sweep), describe_snapshot_catch_up(sweep),
+                                 describe_partition_outages(sweep, verbose)};
+}
+
 /* ---- terms ---- */
 
-enum { TERMS_COLUMN = 21 };
-
-static void print_terms_per_failover(const struct sweep *sweep, struct doc *doc)
+/* Counts the failovers that elected a leader, by the terms that they took. */
+static const char *describe_terms_per_failover(const struct pool *pool)
 {
-    const struct terms_taken *taken = &sweep->terms;
+    enum { SHOWN = 5 };
+    const struct metric_ref ref = metric_named("failover.terms");
+    double *terms = pool_values(pool, &ref), *outcomes = pool_field(pool, &ref, POOL_OUTCOME);
+    size_t count = 0, next = 0;
+    for (size_t i = 0, rows = pool_rows(pool, &ref); i < rows; i++)
+        if (outcomes[i] == OUTCOME_ELECTED)
+            terms[count++] = terms[i] > 0 && terms[i] < UINT32_MAX ? floor(terms[i]) : 0;
+    statistics_sort(terms, count);
     struct strs counts = {0};
-    for (uint32_t i = 0; i < taken->count; i++)
-        strs_add(&counts, str("%s took %s", str_count(taken->rows[i].failovers),
-                              str_counted(taken->rows[i].terms, "term")));
-    strs_add(&counts,
-             IF(taken->more, "%s took more (up to %u)", str_count(taken->more), taken->most));
-    DOC_SAY(doc, strs_join(counts, ", "), .label = "TERMS PER FAILOVER", .indent = TERMS_COLUMN);
+    while (next < count && counts.count < SHOWN) {
+        size_t first = next;
+        while (next < count && terms[next] == terms[first])
+            next++;
+        strs_add(&counts, str("%s took %s", str_count(next - first),
+                              str_counted((uint64_t)terms[first], "term")));
+    }
+    strs_add(&counts, IF(next < count, "%s took more (up to %.0f)", str_count(count - next),
+                         terms[count - 1]));
+    free(terms);
+    free(outcomes);
+    return strs_join(counts, ", ");
 }
 
 uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure)
@@ -183,17 +241,17 @@ const char *sweep_group_text(const struct failure_group *group)
     return IF(group->rule, ": %s", group->rule);
 }
 
-static const char *failure_sentence(const struct failure_group *group)
+const char *sweep_group_title(const struct failure_group *group)
 {
-    /* The totals above count these runs under their harm, and not as failed checks. */
+    /* The totals count these runs under their harm, and not as failed checks. */
     if (group->verdict == VERDICT_EXPECTATION && group->harm < HARM_COUNT)
         return str("Failed in %s%s", str_counted(group->runs, "run"), sweep_group_text(group));
-    bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
-    const char *failure = own_code ? "your code failed" : sweep_failure_words(group->verdict);
+    const char *failure =
+        group_is_of_own_code(group) ? "your code failed" : sweep_failure_words(group->verdict);
     bool begins_with_name = group->verdict == VERDICT_UNDECIDED || group->verdict == VERDICT_DIED;
     return str("%s in %s%s%s", begins_with_name ? failure : str_capital(failure),
                str_counted(group->runs, "run"), IF(group->rule, " (%s)", group->rule),
-               group->harm == HARM_COUNT ? str(": %s", group->detail) : sweep_group_text(group));
+               group->harm < HARM_COUNT ? sweep_group_text(group) : "");
 }
 
 static void print_failures(const struct sweep_report *report, struct doc *doc)
@@ -205,7 +263,10 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
         const struct failure_group *group = &report->sweep->groups[i];
         if (group == deciding && group->verdict == VERDICT_UNDECIDED && doc->format == DOC_TEXT)
             continue; /* the head says it all */
-        DOC_SAY(doc, failure_sentence(group), .gap = i == 0 || report->verbose);
+        DOC_SAY(doc,
+                str("%s%s", sweep_group_title(group),
+                    IF(group->harm == HARM_COUNT, ": %s", group->detail)),
+                .gap = i == 0 || report->verbose);
         last_output_print(group->last_output.text, doc);
         DOC_COMMAND(doc, sweep_seed_command(report, "run", group->seed), .indent = 2);
         if (group != deciding &&
@@ -216,7 +277,7 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
     }
 }
 
-static void print_later_rules(const struct sweep_report *report, struct doc *doc)
+void sweep_print_later_rules(const struct sweep_report *report, struct doc *doc)
 {
     for (size_t i = 0; i < report->sweep->later_count; i++) {
         const struct later_rule *later = &report->sweep->later[i];
@@ -275,10 +336,14 @@ static void print_foot(const struct sweep_report *report, struct doc *doc)
 
 static void print_details(const struct sweep *sweep, struct doc *doc)
 {
-    print_settings(sweep, doc);
+    doc_print(doc, "\n");
+    DOC_SAY(doc, sweep->scenario->description);
+    DOC_SAY(doc, str("%s. Tables show times in ms, with 95 %% intervals in brackets.",
+                     settings_words(sweep->scenario)));
     sweep_tables(sweep, doc);
     doc_print(doc, "\n");
-    print_terms_per_failover(sweep, doc);
+    DOC_SAY(doc, describe_terms_per_failover(sweep->pool), .label = "TERMS PER FAILOVER",
+            .indent = TERMS_COLUMN);
     DOC_SAY(doc, sweep_failed_terms_text(sweep), .label = "FAILED TERMS", .indent = TERMS_COLUMN);
 }
 
@@ -304,8 +369,13 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
         doc_print(doc, "%u of %u sweep checks passed.\n", passed, sweep->finding_count);
     if (report->verbose || !sweep->group_count)
         sweep_harm_commands(report, doc);
-    sweep_print_outages(sweep, report->verbose, doc);
-    print_caveats(sweep->scenario, doc);
+    const struct outage_notes notes = sweep_outage_notes(sweep, report->verbose);
+    DOC_SAY(doc, notes.lost, .label = "LOST", .indent = NOTES_COLUMN);
+    DOC_SAY(doc, notes.snapshots, .label = "SNAPSHOTS", .indent = NOTES_COLUMN);
+    DOC_SAY(doc, notes.partitions, .label = "OUTAGES", .indent = NOTES_COLUMN);
+    DOC_SAY(doc, early_stop_warning(sweep->scenario));
+    DOC_SAY(doc, system_start_warning(sweep->scenario));
+    print_slow_reconnect_warning(sweep->scenario, "", 0, doc);
     if (report->verbose)
         print_details(sweep, doc);
     else
@@ -317,7 +387,7 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
         sweep_main_table(sweep, doc);
     sweep_expected(report, doc);
     print_failures(report, doc);
-    print_later_rules(report, doc);
+    sweep_print_later_rules(report, doc);
 }
 
 /* The tables that -v adds to the text are left out: "metrics" has their numbers. */
@@ -357,5 +427,5 @@ void sweep_print_csv(const void *of, FILE *out)
         sweep_print_head(report, &doc);
     notes_print(report->sweep->scenario, NULL, &doc);
     doc_write(&doc, stderr);
-    sweep_write_csv(report->columns, report->store, &report->sweep->range, out);
+    sweep_write_csv(report->sweep->pool->columns, report->store, &report->sweep->range, out);
 }

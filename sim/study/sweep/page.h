@@ -21,9 +21,7 @@ struct sweep_report {
     const char *ended; /* why some runs were not made: "interrupted"; or NULL */
     int signal_status; /* the exit status if a signal ended the sweep, or 0 */
     bool verbose;
-    /* Only for CSV: where the runs are. */
-    const struct columns *columns;
-    struct store *store;
+    struct store *store; /* has the runs; only CSV needs it */
 };
 
 /* "raftsim-sweep/1". The caller owns it. */
@@ -43,6 +41,10 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc);
 void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
 /* Returns the rule or the harm that the runs of a group share, after ": "; or nothing. */
 const char *sweep_group_text(const struct failure_group *group);
+/* Returns a heading such as "A check failed in 3 runs". */
+const char *sweep_group_title(const struct failure_group *group);
+/* Prints each rule that broke after a run's first violation, with a command that isolates it. */
+void sweep_print_later_rules(const struct sweep_report *report, struct doc *doc);
 
 /* "3.1 s, 2 terms" or "at least 25 s". */
 const char *sweep_worst_text(const struct worst *worst);
@@ -54,6 +56,13 @@ const char *sweep_failed_terms_text(const struct sweep *sweep);
 void sweep_expected(const struct sweep_report *report, struct doc *doc);
 /* Elections that nothing called for, as a rate with its interval. */
 const char *sweep_unplanned(const struct sweep *sweep);
+/* What the three main results omit. Each text may be "", and has no full stop at its end. */
+struct outage_notes {
+    const char *lost; /* "7,960 acknowledged records, up to 240 per run" */
+    const char *snapshots, *partitions;
+};
+/* Unless `verbose`, leaves out partition outages that the failover accounts for. */
+struct outage_notes sweep_outage_notes(const struct sweep *sweep, bool verbose);
 
 enum sweep_format { SWEEP_TEXT, SWEEP_JSON, SWEEP_CSV };
 /* For these three, `report` points to a struct sweep_report. With -v, the JSON has the text too. */
@@ -97,6 +106,8 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
                         bool brief, struct doc *doc);
 /* A cell with the estimate, and its interval if it has one. */
 struct grid_cell sweep_grid_cell(struct estimate estimate, const struct doc *doc);
+/* Returns the name of a group of episodes, such as "failover[crash]". */
+const char *sweep_cause_group(bool of_partitions, const char *cause);
 /* The summary of a phase ("detect_ms") of a group of episodes; NULL: there is none. */
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase);
 /* A quantile as every page shows it: p99.9 only where the samples bound it, and no interval for
@@ -105,14 +116,5 @@ struct estimate sweep_quantile(const struct summary *summary, size_t which);
 struct estimate sweep_max(const struct summary *summary);
 /* "1,083", "6.4": three digits and no more than one decimal. */
 const char *sweep_number(double number);
-
-/* Prints what the three main results omit: lost records, snapshot catch-up, and the times in which
- * partitions could not acknowledge writes, even with a leader. Unless `verbose`, it omits outages
- * that the failover accounts for. */
-void sweep_print_outages(const struct sweep *sweep, bool verbose, struct doc *doc);
-/* Returns "7,960 acknowledged records, up to 240 per run", if any were lost. */
-const char *sweep_describe_lost_records(const struct sweep *sweep);
-/* Returns an object with "outages", and with "partition_outages" if there are partitions. */
-cJSON *sweep_outages_json(const struct sweep *sweep);
 
 #endif

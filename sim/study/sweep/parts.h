@@ -20,10 +20,9 @@ struct asked_pools {
     bool must_end; /* a time has not ended, in a run that is not expected to end without a leader */
 };
 
-/* The longest outages so far, by `by` and then by seed. */
+/* The longest outages so far, by score and then by seed. */
 struct ranking {
-    struct worst items[WORST_MAX];
-    double by[WORST_MAX];
+    struct worst items[WORST_MAX + 1]; /* the last takes the run that drops out */
     uint32_t count;
 };
 
@@ -52,42 +51,12 @@ static inline void sweep_run_seed(const struct columns *columns, struct run *run
     columns_pack(columns, run, packed);
 }
 
-/* ---- missing.c ---- */
-
-/* Adds to `missing` the seeds of `asked` that are not skipped. */
-struct missing_search {
-    const struct seed_set *asked;
-    struct seed_set *missing;
-    size_t span;   /* the first one of `asked` that is not done */
-    uint64_t next; /* all lower seeds are done */
-};
-/* Skips a seed that has a run. Seeds must ascend. It can be used as a callback. */
-void missing_search_skip(void *context, uint64_t seed);
-void missing_search_finish(struct missing_search *search);
-
-/* ---- samples.c ---- */
-
-/* Fills in all that follows from the pools. One metric is in memory at a time. */
+/* Fills in the summaries, and judges the checks. One metric is in memory at a time. */
 void sweep_summarise(struct sweep *sweep, const struct totals *totals);
-
-/* ---- summary.c ---- */
-
-/* Appends the summary of these samples. */
-struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
-                            const struct samples *samples, uint64_t independent);
-
-/* Marks what may be longer than the summary says, because `unended` runs have only lower bounds, of
- * up to `longest`. */
-void summary_cut_short(struct summary *summary, uint64_t unended, double longest);
-
-/* ---- answers.c ---- */
-
-/* Computes the checks on time windows in sweep.expect. Every other numeric check gets the value for
- * a metric without samples (a count of 0 and nothing else), until sweep_compute_check_values has
- * its samples. */
-void sweep_init_check_values(struct sweep *sweep, const struct totals *totals);
-/* Computes the value of each check in sweep.expect that refers to this summary's metric. */
-void sweep_compute_check_values(struct sweep *sweep, const struct totals *totals,
-                                const struct summary *summary, const struct samples *samples);
+/* Returns the samples of a metric. A whole run's lower bound counts as its value, which may reorder
+ * `pooled`. */
+struct samples samples_to_summarise(struct pooled *pooled, const struct metric_ref *ref);
+/* Fills in the answers and the findings, once there are summaries. */
+void sweep_judge_checks(struct sweep *sweep, const struct totals *totals);
 
 #endif

@@ -10,11 +10,11 @@
 #define SAVE_S 0.5
 
 struct sweeping {
-    const struct sweep_plan *plan;
+    struct sweep_plan *plan;
+    struct totals *totals;
     uint64_t *seeds; /* that have no result yet, ascending */
     size_t count, room;
     uint64_t next; /* which seed of the range, while they are collected */
-    uint64_t done; /* runs made now */
     double since_s, saved_s;
     bool failed;
     struct unpacking unpacking;
@@ -22,22 +22,16 @@ struct sweeping {
 
 /* ---- which seeds ---- */
 
-static void add_seed(struct sweeping *sweeping, uint64_t seed)
-{
-    sweeping->seeds =
-        make_room(sweeping->seeds, &sweeping->room, sweeping->count + 1, sizeof *sweeping->seeds);
-    sweeping->seeds[sweeping->count++] = seed;
-}
-
-/* All of the shard before `seed`, which has a result. */
+/* Lists the shard's seeds before `seed`, and skips `seed` itself. */
 static void pass_seed(void *context, uint64_t seed)
 {
     struct sweeping *sweeping = context;
-    uint64_t step = sweeping->plan->range.shards;
-    for (; sweeping->next < seed; sweeping->next += step)
-        add_seed(sweeping, sweeping->next);
-    if (sweeping->next == seed)
-        sweeping->next += step;
+    for (; sweeping->next <= seed; sweeping->next += sweeping->plan->range.shards) {
+        sweeping->seeds = make_room(sweeping->seeds, &sweeping->room, sweeping->count + 1,
+                                    sizeof *sweeping->seeds);
+        if (sweeping->next < seed)
+            sweeping->seeds[sweeping->count++] = sweeping->next;
+    }
 }
 
 static bool find_seeds(struct sweeping *sweeping)
@@ -47,8 +41,7 @@ static bool find_seeds(struct sweeping *sweeping)
     sweeping->next = range->first + range->shard;
     if (store && !store_each_seed(store, range->first, range->last, pass_seed, sweeping))
         return false;
-    for (; sweeping->next <= range->last; sweeping->next += range->shards)
-        add_seed(sweeping, sweeping->next);
+    pass_seed(sweeping, range->last + 1);
     return true;
 }
 
@@ -65,11 +58,10 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
 static bool take(void *context, uint64_t job, const struct bytes *result)
 {
     struct sweeping *sweeping = context;
-    const struct sweep_plan *plan = sweeping->plan;
+    struct sweep_plan *plan = sweeping->plan;
     (void)job;
-    sweeping->done++;
-    if (plan->totals)
-        totals_add(plan->totals, unpack_run(&sweeping->unpacking, plan->columns, result));
+    plan->made++;
+    totals_add(sweeping->totals, unpack_run(&sweeping->unpacking, plan->columns, result));
     if (plan->store && !store_add(plan->store, result))
         sweeping->failed = true;
     return !sweeping->failed;
@@ -109,20 +101,23 @@ bool sweep_can_run(const struct seed_range *range, struct error *error)
                   str_count(BATCH_SEEDS_MAX));
 }
 
-bool sweep_run(struct sweep_plan *plan)
+bool sweep_run(struct sweep_plan *plan, struct sweep *sweep)
 {
-    struct sweeping sweeping = {.plan = plan, .since_s = wall_s()};
+    struct sweeping sweeping = {plan, totals_new(plan->columns, &plan->range), .since_s = wall_s()};
+    if (plan->omits_starts)
+        totals_omit_startup_elections(sweeping.totals);
     const struct seed_set asked = {&(struct seed_span){plan->range.first, plan->range.last},
                                    .count = 1};
-    bool ok = !plan->store || (store_ask(plan->store, &asked) &&
-                               (!plan->totals || totals_read(plan->totals, plan->store)));
+    bool ok = !plan->store ||
+              (store_ask(plan->store, &asked) && totals_read(sweeping.totals, plan->store));
     ok = ok && find_seeds(&sweeping);
     if (ok) {
         batch_run(&(struct job_batch){"runs", sweeping.count, plan->jobs, &sweeping, .work = work,
                                       .take = take, .lost = lost, .tick = tick});
         ok = (!plan->store || store_save(plan->store)) && !sweeping.failed;
     }
-    plan->made = sweeping.done;
+    plan->elapsed_s = wall_s() - sweeping.since_s;
+    totals_finish(sweeping.totals, sweep);
     free(sweeping.seeds);
     unpack_close(&sweeping.unpacking);
     return ok;

@@ -1,16 +1,18 @@
-/* What the samples of one metric come to. */
+/* Summarises the pooled samples of each metric of a sweep. */
 #include <math.h>
+#include <stdlib.h>
 
 #include "sim/study/sweep/parts.h"
 
+const char *const quantile_names[QUANTILES] = {"p50", "p90", "p99", "p999"};
+
 static const struct {
-    const char *name;
     uint64_t share, of;
-} quantiles[QUANTILES] = {{"p50", 1, 2}, {"p90", 9, 10}, {"p99", 99, 100}, {"p999", 999, 1000}};
+} quantiles[QUANTILES] = {{1, 2}, {9, 10}, {99, 100}, {999, 1000}};
 
 struct estimate estimate_of(const struct samples *samples, uint64_t independent, size_t which)
 {
-    struct estimate estimate = {.at = sample_statistic(samples, quantiles[which].name)};
+    struct estimate estimate = {.at = sample_statistic(samples, quantile_names[which])};
     struct ranks ranks;
     if (!estimate.at.known ||
         !quantile_interval_ranks(samples->count + samples->unended, independent,
@@ -23,63 +25,72 @@ struct estimate estimate_of(const struct samples *samples, uint64_t independent,
     return estimate;
 }
 
-/* 1, 2 or 5 times a power of ten, so that ten or so of them span the range. */
-static double nice_step(double range)
+struct samples samples_to_summarise(struct pooled *pooled, const struct metric_ref *ref)
 {
-    double step = 1e-6;
-    while (step * 10 < range)
-        step *= 10;
-    return range / step >= 5 ? step : range / step >= 2 ? step / 2 : step / 5;
+    must(pooled->all <= UINT32_MAX);
+    if (ref->metric->kind == METRIC_RUN && pooled->ended < pooled->all)
+        statistics_sort(pooled->items, pooled->ended = pooled->all);
+    return (struct samples){(uint32_t)pooled->ended, (uint32_t)(pooled->all - pooled->ended),
+                            .items = pooled->items};
 }
 
-static void add_bins(struct summary *summary, const struct samples *samples)
+static struct summary summary_of(const struct pool *pool, const char *name,
+                                 const struct metric_ref *ref, struct pooled pooled)
 {
-    enum { FEWEST = 20 };
-    if (samples->count < FEWEST || samples->items[samples->count - 1] <= samples->items[0])
-        return;
-    double least = samples->items[0], usual = samples->items[samples->count * 99ull / 100];
-    double step = nice_step(usual - least + 1);
-    summary->bin_step = step;
-    summary->bin_from = floor(least / step) * step;
-    for (uint32_t i = 0; i < samples->count; i++) {
-        double bin = (samples->items[i] - summary->bin_from) / step;
-        summary->bins[bin < BINS - 1 ? (size_t)bin : BINS - 1]++;
+    /* A run that was cut short has only a lower bound, which marks the statistics that it may
+     * affect: a quantile once more runs were cut short than lie above it. */
+    size_t cut_short = ref->metric->kind == METRIC_RUN ? pooled.all - pooled.ended : 0;
+    double longest_bound = cut_short ? pooled.items[pooled.all - 1] : 0;
+    const struct samples samples = samples_to_summarise(&pooled, ref);
+    struct summary summary = {.name = copy_text(name),
+                              .ref = *ref,
+                              .count = samples.count,
+                              .unended = samples.unended,
+                              .independent = pool_independent(pool, ref, pooled),
+                              .min = sample_statistic(&samples, "min"),
+                              .max = sample_statistic(&samples, "max"),
+                              .mean = sample_statistic(&samples, "mean")};
+    summary.max_at_least = cut_short && longest_bound >= summary.max.number;
+    for (size_t i = 0; i < QUANTILES; i++) {
+        uint64_t rank = quantile_rank(summary.count, quantiles[i].share, quantiles[i].of);
+        summary.quantiles[i] = estimate_of(&samples, summary.independent, i);
+        summary.quantiles[i].at_least = cut_short > summary.count - rank;
     }
+    return summary;
 }
 
-struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
-                            const struct samples *samples, uint64_t independent)
+struct summarising {
+    struct sweep *sweep;
+    enum metric_kind kind; /* of the metrics that are summarised now */
+};
+
+/* Called with every name of every metric. */
+static void summarise(void *context, const char *name, const struct metric_ref *ref)
 {
-    sweep->summaries = make_room(sweep->summaries, &sweep->summary_room, sweep->summary_count + 1,
-                                 sizeof *sweep->summaries);
-    struct summary *summary = &sweep->summaries[sweep->summary_count++];
-    *summary = (struct summary){.name = copy_text(name),
-                                .ref = *ref,
-                                .count = samples->count,
-                                .unended = samples->unended,
-                                .independent = independent,
-                                .min = sample_statistic(samples, "min"),
-                                .max = sample_statistic(samples, "max"),
-                                .mean = sample_statistic(samples, "mean")};
-    for (size_t i = 0; i < QUANTILES; i++)
-        summary->quantiles[i] = estimate_of(samples, independent, i);
-    if (ref->metric->unit == UNIT_MS)
-        add_bins(summary, samples);
-    return summary;
+    const struct summarising *work = context;
+    struct sweep *sweep = work->sweep;
+    if (ref->metric->kind != work->kind || columns_find(sweep->pool->columns, ref) == NO_COLUMN ||
+        (sweep->lacking_starts && metric_is_of_starts(ref)))
+        return;
+    struct pooled pooled = pool_samples(sweep->pool, ref);
+    if (pooled.all || ref->metric->kind == METRIC_RUN) {
+        sweep->summaries = make_room(sweep->summaries, &sweep->summary_room,
+                                     sweep->summary_count + 1, sizeof *sweep->summaries);
+        sweep->summaries[sweep->summary_count++] = summary_of(sweep->pool, name, ref, pooled);
+    }
+    free(pooled.items);
+}
+
+void sweep_summarise(struct sweep *sweep, const struct totals *totals)
+{
+    for (enum metric_kind kind = 0; kind <= METRIC_PARTITION; kind++)
+        if (columns_count(totals->columns, kind))
+            metric_each(NULL, summarise, &(struct summarising){sweep, kind});
+    sweep_judge_checks(sweep, totals);
 }
 
 uint64_t summary_total(const struct summary *summary)
 {
     bool known = summary && summary->mean.known;
     return known ? (uint64_t)(summary->mean.number * (double)summary->count + 0.5) : 0;
-}
-
-/* A quantile is marked once more runs were cut short than lie above it. */
-void summary_cut_short(struct summary *summary, uint64_t unended, double longest)
-{
-    summary->max_at_least = unended > 0 && longest >= summary->max.number;
-    for (size_t i = 0; i < QUANTILES; i++)
-        summary->quantiles[i].at_least =
-            unended >
-            summary->count - quantile_rank(summary->count, quantiles[i].share, quantiles[i].of);
 }

@@ -1,4 +1,5 @@
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
@@ -64,6 +65,11 @@ static void add_quantiles(struct grid *grid, const struct summary *summary, bool
     grid_add_cell(grid, sweep_grid_cell(sweep_max(summary), doc));
 }
 
+const char *sweep_cause_group(bool of_partitions, const char *cause)
+{
+    return str("%s[%s]", of_partitions ? "partition" : "failover", cause);
+}
+
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase)
 {
     const struct summary *summary = sweep_find(sweep, str("%s.%s", group, phase));
@@ -79,7 +85,7 @@ static const struct summary *find_phase(const struct sweep *sweep, const char *g
     return phase == PHASE_NO_QUORUM && none ? NULL : summary;
 }
 
-/* Quantiles of the parts do not add up to that of the whole; means do. */
+/* The means of the phases add up to the total, but their quantiles do not. */
 static void print_means(const struct sweep *sweep, const char *group, const struct summary *total,
                         struct doc *doc)
 {
@@ -94,57 +100,70 @@ static void print_means(const struct sweep *sweep, const char *group, const stru
                   str_number(total->mean.number, 0));
 }
 
-/* What the slowest hundredth had in common: where its time went. */
-static void print_slowest(const struct summary *total, struct doc *doc)
+/* Prints the mean of each phase in the failovers that took at least the p99. */
+static void print_slowest(const struct pool *pool, const struct summary *total, struct doc *doc)
 {
     enum { FEWEST = 500 };
     if (total->count < FEWEST || !total->quantiles[2].at.known)
         return;
     struct strs means = {0};
+    double *totals = pool_values(pool, &total->ref);
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
-        struct value mean = total->slowest[phase];
+        const struct metric_ref ref = metric_of_phase(&total->ref, phase);
+        double *items = pool_values(pool, &ref);
+        struct samples slow = {.items = items};
+        for (size_t i = 0, rows = pool_rows(pool, &ref); i < rows; i++)
+            if (totals[i] >= total->quantiles[2].at.number && isfinite(items[i]))
+                items[slow.count++] = items[i];
+        statistics_sort(items, slow.count); /* the sum must not depend on the order of runs */
+        struct value mean = sample_statistic(&slow, "mean");
         if (phase != PHASE_NO_QUORUM || mean.number > 0)
             strs_add(&means, str("%s %s", phase_words(phase),
                                  mean.known ? str_number(mean.number, 0) : "-"));
+        free(items);
     }
+    free(totals);
     doc_print(doc, "  Mean of the slowest 1 %%: %s\n", strs_join(means, ", "));
 }
 
-/* A share that is small is printed as a count. */
-static void print_share(struct doc *doc, uint64_t runs, uint64_t all)
+/* Returns 1, 2 or 5 times a power of ten, so that about ten steps span the range. */
+static double round_step(double range)
 {
-    double percent = 100.0 * (double)runs / (double)all;
-    if (runs > 0 && percent < 0.95)
-        doc_print(doc, "%6s run%s\n", str_count(runs), runs == 1 ? "" : "s");
-    else
-        doc_print(doc, "%6.1f %%\n", percent);
+    double step = 1e-6;
+    while (step * 10 < range)
+        step *= 10;
+    return range / step >= 5 ? step : range / step >= 2 ? step / 2 : step / 5;
 }
 
-static void print_histogram(const struct summary *summary, struct doc *doc)
+static void print_histogram(const double *items, size_t count, struct doc *doc)
 {
-    enum { AROUND = 42 }; /* what stands beside a bar, and the page's edge */
+    enum { FEWEST = 20, BINS = 12, AROUND = 42 /* the columns beside a bar */ };
+    if (count < FEWEST || items[count - 1] <= items[0])
+        return;
+    double step = round_step(items[count * 99 / 100] - items[0] + 1);
+    double first = floor(items[0] / step) * step;
+    uint64_t bins[BINS] = {0}, widest = 1; /* the last bin has no upper end */
+    for (size_t i = 0; i < count; i++)
+        widest = max_u64(widest, ++bins[(size_t)fmin((items[i] - first) / step, BINS - 1)]);
     char bar[COLUMNS_MOST];
     const size_t room = doc->columns - AROUND;
-    uint64_t widest = 1, left = summary->count;
-    if (summary->bin_step <= 0)
-        return;
-    for (size_t bin = 0; bin < BINS; bin++)
-        widest = summary->bins[bin] > widest ? summary->bins[bin] : widest;
     memset(bar, '#', room);
     doc_print(doc, "\n");
-    for (size_t bin = 0; bin < BINS && left > 0; bin++) {
-        double from = summary->bin_from + (double)bin * summary->bin_step;
-        bool last = bin + 1 == BINS;
-        int length = (int)(summary->bins[bin] * room / widest);
+    for (uint64_t bin = 0, left = count; left > 0; left -= bins[bin++]) {
+        double from = first + (double)bin * step,
+               percent = 100.0 * (double)bins[bin] / (double)count;
+        int length = (int)(bins[bin] * room / widest);
         doc_print(doc, "  %6s-%-6s  %-*.*s ", str_number(from, 3),
-                  last ? "" : str_number(from + summary->bin_step, 3), (int)room, length,
-                  summary->bins[bin] && !length ? "." : bar);
-        print_share(doc, summary->bins[bin], summary->count);
-        left -= summary->bins[bin];
+                  bin + 1 == BINS ? "" : str_number(from + step, 3), (int)room, length,
+                  bins[bin] && !length ? "." : bar);
+        if (bins[bin] && percent < 0.95) /* a small share is printed as a count */
+            doc_print(doc, "%6s run%s\n", str_count(bins[bin]), IF(bins[bin] > 1, "s"));
+        else
+            doc_print(doc, "%6.1f %%\n", percent);
     }
 }
 
-/* Why the table has another n than the line "Failover" has for the same cause. */
+/* Explains why the table's n differs from the count in the line "Failover". */
 static const char *other_count_text(const struct sweep *sweep, const struct summary *total)
 {
     bool raft = total->ref.metric->kind == METRIC_EPISODE;
@@ -231,8 +250,10 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
     if (!total->unended && total->ref.metric->kind == METRIC_EPISODE)
         print_means(sweep, group, total, doc);
     if (total->ref.metric->kind == METRIC_EPISODE && total->ref.one_cause)
-        print_slowest(total, doc);
-    print_histogram(total, doc);
+        print_slowest(sweep->pool, total, doc);
+    struct pooled pooled = pool_samples(sweep->pool, &total->ref);
+    print_histogram(pooled.items, pooled.ended, doc);
+    free(pooled.items);
     return true;
 }
 
@@ -267,24 +288,17 @@ static void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
                 .indent = 2);
 }
 
-/* Returns whether the group occurred. */
-static bool print_cause(const struct sweep *sweep, bool partitions, const char *cause, bool brief,
-                        struct doc *doc)
-{
-    return print_group(sweep, str("%s[%s]", partitions ? "partition" : "failover", cause), brief,
-                       doc);
-}
-
 /* A sweep without any outage is about the start. */
 void sweep_tables(const struct sweep *sweep, struct doc *doc)
 {
     bool shown = sweep->partition_outages > 0;
     for (enum partition_cause cause = PARTITION_LOST_START + 1; cause < PARTITION_CAUSE_COUNT;
          cause++)
-        shown |= print_cause(sweep, true, partition_cause_name(cause), false, doc);
+        shown |=
+            print_group(sweep, sweep_cause_group(true, partition_cause_name(cause)), false, doc);
     sweep_watched_table(sweep, doc);
     for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
-        shown |= print_cause(sweep, false, cause_name(cause), false, doc);
+        shown |= print_group(sweep, sweep_cause_group(false, cause_name(cause)), false, doc);
     if (!shown)
         print_group(sweep, "startup", false, doc);
 }
@@ -293,7 +307,9 @@ void sweep_main_table(const struct sweep *sweep, struct doc *doc)
 {
     const struct result_cause *cause = results_main_failover(&sweep->results);
     if (cause)
-        print_cause(sweep, cause == sweep->results.partitions.failover, cause->name, true, doc);
+        print_group(sweep,
+                    sweep_cause_group(cause == sweep->results.partitions.failover, cause->name),
+                    true, doc);
     else if (!sweep->partition_outages)
         print_group(sweep, "startup", true, doc);
 }

@@ -1,4 +1,6 @@
+/* Writes a sweep as JSON. */
 #include <inttypes.h>
+#include <math.h>
 
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
@@ -6,7 +8,6 @@
 
 static cJSON *tree_of_summary(const struct summary *summary)
 {
-    static const char *const names[QUANTILES] = {"p50", "p90", "p99", "p999"};
     bool correlated = summary->independent < summary->count + summary->unended;
     cJSON *object =
         OBJECT(KEY("count", summary->count), KEY_IF(summary->unended, "unended", summary->unended),
@@ -16,8 +17,8 @@ static cJSON *tree_of_summary(const struct summary *summary)
                KEY("mean", tree_of_value(summary->mean)));
     for (size_t i = 0; i < QUANTILES; i++) {
         const struct estimate *estimate = &summary->quantiles[i];
-        ADD_KEYS(object, KEY(names[i], tree_of_value(sweep_quantile(summary, i).at)),
-                 KEY_OR_NULL(estimate->bounded, str("%s_interval", names[i]),
+        ADD_KEYS(object, KEY(quantile_names[i], tree_of_value(sweep_quantile(summary, i).at)),
+                 KEY_OR_NULL(estimate->bounded, str("%s_interval", quantile_names[i]),
                              LIST(TREE(estimate->low), TREE(estimate->high))));
     }
     return object;
@@ -73,6 +74,39 @@ static cJSON *tree_of_unplanned(const struct sweep *sweep)
                   KEY_OR_NULL(known, "high", interval.high / days));
 }
 
+/* A run that never had a working leader counts as one unfinished outage. A percentile is null if it
+ * falls on such an outage. */
+static cJSON *raft_outages_json(const struct sweep *sweep)
+{
+    const struct summary *each = sweep_find(sweep, "failover.outage_ms");
+    const struct summary *count = sweep_find(sweep, "outage.count");
+    const struct summary *total = sweep_find(sweep, "outage.total_ms");
+    const struct summary *longest = sweep_find(sweep, "outage.longest_ms");
+    bool known = count && count->mean.known && total && total->mean.known && longest;
+    uint64_t open = summary_total(count) - (each ? each->count : 0);
+    bool ranked = known && each && open == each->unended;
+    double share = 0; /* of the simulated time */
+    if (known && sweep->simulated_ms > 0)
+        share = fmin(1, total->mean.number * (double)total->count / sweep->simulated_ms);
+    return OBJECT(KEY_OR_NULL(known, "count", summary_total(count)),
+                  KEY_OR_NULL(known, "not_ended", (double)open),
+                  KEY_OR_NULL(ranked, "median_ms", tree_of_value(each->quantiles[0].at)),
+                  KEY_OR_NULL(ranked, "p99_ms", tree_of_value(each->quantiles[2].at)),
+                  KEY_OR_NULL(known, "longest_ms", tree_of_value(longest->max)),
+                  KEY_OR_NULL(known && !sweep->scenario->until_failover, "share", share));
+}
+
+static cJSON *partition_outages_json(const struct sweep *sweep)
+{
+    const struct summary *longest = sweep_find(sweep, "partition.longest_outage_ms");
+    if (!longest)
+        return NULL;
+    return OBJECT(KEY("runs", sweep->partition_outages),
+                  KEY("median_ms", tree_of_value(longest->quantiles[0].at)),
+                  KEY("p99_ms", tree_of_value(longest->quantiles[2].at)),
+                  KEY("longest_ms", tree_of_value(longest->max)));
+}
+
 cJSON *sweep_tree(const struct sweep_report *report)
 {
     const struct sweep *sweep = report->sweep;
@@ -104,10 +138,72 @@ cJSON *sweep_tree(const struct sweep_report *report)
     notes_add_json(object, sweep->scenario);
     tree_add_results(object, &sweep->results);
     return ADD_KEYS(
-        object, KEY("expectations", findings), KEYS_OF(sweep_outages_json(sweep)),
-        KEY("unplanned", tree_of_unplanned(sweep)), KEY("metrics", metrics),
-        KEY("failures", failures),
+        object, KEY("expectations", findings),
+        KEY("partition_outages", partition_outages_json(sweep)),
+        KEY("outages", raft_outages_json(sweep)), KEY("unplanned", tree_of_unplanned(sweep)),
+        KEY("metrics", metrics), KEY("failures", failures),
         KEY_IF(sweep->scenario->continue_after.count, "later_rules", tree_of_later_rules(sweep)),
         KEY("elapsed_s", report->elapsed_s), KEY_IF(report->reused, "reused_runs", report->reused),
         KEY_IF(sweep->missing.count, "missing_seeds", tree_of_seeds(&sweep->missing)));
+}
+
+/* ---- `sweep --curves`: the percentiles of failover and startup times, for charts ---- */
+
+/* Adds the percentiles of the failover times or of the startup times. A percentile is null if it
+ * falls on a failover or startup that was unfinished when the run ended. */
+static void add_curve(cJSON *list, const char *name, const struct result_times *times,
+                      const double percentiles[CURVE_POINTS])
+{
+    cJSON *points = cJSON_CreateArray();
+    for (size_t i = 0; i < CURVE_POINTS; i++)
+        ADD_ITEM(points, percentiles[i]);
+    ADD_ITEM(list, OBJECT(KEY("name", name), KEY("count", times->count),
+                          KEY("not_ended", times->unended), KEY("percentiles_ms", points)));
+}
+
+/* Adds the seed and the reason `why` to the list, unless the seed is already listed. */
+static void add_seed_with_reason(cJSON *list, uint64_t seed, const char *why)
+{
+    cJSON *item = OBJECT(KEY("seed", seed), KEY("why", why));
+    for (const cJSON *listed = list->child; listed; listed = listed->next)
+        if (cJSON_Compare(listed->child, item->child, true)) {
+            cJSON_Delete(item);
+            return;
+        }
+    cJSON_AddItemToArray(list, item);
+}
+
+/* Lists the seeds to look at: a failed run, then a missed objective, then the longest outage. */
+static cJSON *worst_seeds_json(const struct sweep *sweep)
+{
+    cJSON *list = cJSON_CreateArray();
+    const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
+    if (sweep->group_count)
+        add_seed_with_reason(list, sweep->groups->seed,
+                             str("did not pass (%s)%s", store_verdict(sweep->groups->verdict),
+                                 sweep_group_text(sweep->groups)));
+    if (missed && missed->has_seed)
+        add_seed_with_reason(list, missed->seed, str("worst %s", missed->objective->metric));
+    if (sweep->worst_count)
+        add_seed_with_reason(list, sweep->worst->seed,
+                             str("longest outage: %s", sweep_worst_text(sweep->worst)));
+    return list;
+}
+
+cJSON *sweep_curves_json(const struct sweep *sweep)
+{
+    struct result_curves curves;
+    const struct results results = results_of_pool(sweep->pool, &curves);
+    cJSON *list = cJSON_CreateArray();
+    for (int partitions = 1; partitions >= 0; partitions--) {
+        const struct leader_results *leaders = partitions ? &results.partitions : &results.raft;
+        for (const struct result_cause *cause = leaders->failover;
+             cause < leaders->failover + leaders->cause_count; cause++)
+            add_curve(list, sweep_cause_group(partitions, cause->name), &cause->times,
+                      curves.failover[partitions][cause->id]);
+    }
+    if (results.cold_starts.count)
+        add_curve(list, "startup", &results.cold_starts, curves.cold_start);
+    return OBJECT(KEY("schema", "raftsim-curves/1"), KEY("runs", sweep->runs), KEY("curves", list),
+                  KEY("worst", worst_seeds_json(sweep)));
 }

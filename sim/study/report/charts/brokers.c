@@ -28,7 +28,7 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
         diagram_add(diagram, SERIES_WORDS, BLACK, NULL)->data = counts;
     for (uint32_t i = 0; i < led->lane_count; i++) {
         struct short_text name =
-            short_node_name(&study->own.scenario, led->brokers[i], NAME_COLUMNS);
+            short_node_name(&study->own->scenario, led->brokers[i], NAME_COLUMNS);
         axis_add_named_tick(&diagram->y, led->lane_count - i - .55, name.text);
     }
 }
@@ -49,7 +49,7 @@ static bool has_only_gains(const struct led *led, uint64_t end_ns)
 
 static const char *describe_unmoved_partitions(const struct study *study)
 {
-    return study->sweep.results.partitions.changes.total
+    return study->sweep->results.partitions.changes.total
                ? str("No partition changed its leader with seed %" PRIu64 ".", study->worst->seed)
                : "No partition changed its leader in any run.";
 }
@@ -87,5 +87,5 @@ const struct chart chart_brokers = {
     .name = "brokers",
     .place = PLACE_TIMES,
     .answers = ANSWERS_WHEN,
-    .fill_and_describe = fill_partitions_per_broker_chart,
+    .fill = fill_partitions_per_broker_chart,
 };

@@ -19,14 +19,14 @@ enum { OTHERS = 2 };
  * leader's failover or the second failover cause. Returns their number. */
 static uint32_t find_extra_curves(const struct study *study, struct curve *others)
 {
-    const struct results *results = &study->sweep.results;
+    const struct results *results = &study->sweep->results;
     const struct leader_results *raft = &results->raft;
     uint32_t count = 0;
     if (!results_main_failover(results))
         return 0;
     if (results->waits.count && !results->waits.unended)
         others[count++] = (struct curve){results->producers ? "producer wait" : "client wait",
-                                         chart_samples(&study->sweep, RESULTS_WAIT), RESULTS_WAIT};
+                                         chart_samples(study->sweep, RESULTS_WAIT), RESULTS_WAIT};
     if (results->partitions.cause_count && results_main_failover(results) == raft->failover)
         others[count++] = (struct curve){
             "partitions", failover_samples(study, results->partitions.failover[0].name, true),
@@ -53,7 +53,7 @@ static void add_time_mark(struct diagram *diagram, const char *name, double ms, 
 static const char *mark_deciding_percentile(const struct study *study, const char *metric,
                                             struct diagram *diagram)
 {
-    const struct objective_answer *answer = sweep_grounds(&study->sweep).objective;
+    const struct objective_answer *answer = sweep_grounds(study->sweep).objective;
     if (!answer || answer->objective->window || strcmp(answer->objective->metric, metric) != 0)
         return "";
     const char *statistic = answer->objective->statistic;
@@ -78,7 +78,7 @@ static void add_percentile_marks(const struct study *study, const struct latency
 static void add_limits(const struct study *study, const char *metric, enum colour colour,
                        double range[2], struct diagram *diagram)
 {
-    const struct objective_answers *answers = &study->sweep.objectives;
+    const struct objective_answers *answers = &study->sweep->objectives;
     for (uint32_t i = 0; metric && i < answers->count; i++) {
         const struct objective_answer *answer = &answers->items[i];
         const struct expectation *objective = answer->objective;
@@ -161,7 +161,7 @@ static struct chart_words fill_latency_percentile_chart(const struct study *stud
     const struct chart_words words = add_curves_and_fit_x_axis(study, &latency, diagram);
     add_percentile_marks(study, &latency, diagram);
     free(samples->items);
-    bool is_omitted = study->omits_cold_start && !results_main_failover(&study->sweep.results);
+    bool is_omitted = study->omits_cold_start && !results_main_failover(&study->sweep->results);
     return is_omitted ? (struct chart_words){.sentence = ""} : words;
 }
 
@@ -169,5 +169,5 @@ const struct chart chart_distribution = {
     .name = "distribution",
     .place = PLACE_TIMES,
     .answers = ANSWERS_WHAT,
-    .fill_and_describe = fill_latency_percentile_chart,
+    .fill = fill_latency_percentile_chart,
 };

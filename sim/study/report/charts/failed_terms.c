@@ -29,8 +29,8 @@ static struct chart_words fill_failed_terms_chart(const struct study *study,
                                                   struct diagram *diagram)
 {
     struct reason reasons[FAILURE_COUNT] = {{0}};
-    uint32_t count = rank_reasons(&study->sweep, reasons);
-    bool epochs = study->sweep.results.epochs;
+    uint32_t count = rank_reasons(study->sweep, reasons);
+    bool epochs = study->sweep->results.epochs;
     struct text words = {0};
     if (!count)
         return (struct chart_words){0};
@@ -63,5 +63,5 @@ static struct chart_words fill_failed_terms_chart(const struct study *study,
 const struct chart chart_failed_terms = {
     .name = "failed-terms",
     .place = PLACE_TERMS,
-    .fill_and_describe = fill_failed_terms_chart,
+    .fill = fill_failed_terms_chart,
 };

@@ -42,12 +42,12 @@ static void add_bins_and_set_axes(struct diagram *diagram, const struct latency 
     diagram->y = (struct axis){.label = "cases (count)", .whole = true, .to = most * 1.05};
 }
 
-static void fill_latency_histogram(const struct study *study, struct diagram *diagram)
+static struct chart_words fill_latency_histogram(const struct study *study, struct diagram *diagram)
 {
     struct latency latency = chart_latency(study);
     const struct drawn_samples *samples = &latency.samples;
     if (!samples->count)
-        return;
+        return (struct chart_words){0};
     text_add(&diagram->title, "%s: histogram", latency.title);
     chart_note(study, diagram);
     text_add(&diagram->note, ", n = %s", short_count(samples->count).text);
@@ -57,6 +57,7 @@ static void fill_latency_histogram(const struct study *study, struct diagram *di
     const char *which = samples->count < samples->all ? "longest that ended" : "longest";
     diagram_mark(diagram, (double[]){longest, 0}, BLUE, str("%s %s", which, str_span_ms(longest)));
     free(samples->items);
+    return (struct chart_words){0};
 }
 
 const struct chart chart_histogram = {

@@ -14,49 +14,38 @@ static const char *curve_name(const struct expectation *objective)
     return objective->window ? objective->text : objective->metric;
 }
 
-/* Adds the percentile curve of the durations that an objective limits. Returns the longest of those
- * durations in ms, or -1 if the results file has none. */
-static double add_curve_and_return_max_ms(const struct study *study,
-                                          const struct objective_answer *answer, enum colour colour,
-                                          struct diagram *diagram)
+static struct chart_words fill_objective_curves_and_limits(const struct study *study,
+                                                           struct diagram *diagram)
 {
-    struct drawn_samples samples = objective_points(study, answer);
-    if (!samples.count)
-        return -1;
-    double longest = samples.items[samples.count - 1];
-    series_percentiles(diagram_add(diagram, SERIES_LINE, colour, curve_name(answer->objective)),
-                       &samples);
-    free(samples.items);
-    return longest;
-}
-
-static void fill_objective_curves_and_limits(const struct study *study, struct diagram *diagram)
-{
-    const struct objective_answers answers = study->sweep.objectives;
-    const char *drawn[COLOURS];
-    uint32_t count = 0;
+    const struct objective_answers *answers = &study->sweep->objectives;
+    struct strs drawn = {0}; /* the curves, by colour */
     double most = 0;
-    for (uint32_t i = 0; i < answers.count && count < COLOURS; i++) {
-        const struct objective_answer *answer = &answers.items[i];
-        uint32_t at = 0;
-        while (at < count && strcmp(drawn[at], curve_name(answer->objective)) != 0)
-            at++;
+    for (uint32_t i = 0; i < answers->count && drawn.count < COLOURS; i++) {
+        const struct objective_answer *answer = &answers->items[i];
+        const char *name = curve_name(answer->objective);
         if (!answer->limit->time || !answer->has_seed)
             continue;
-        double longest =
-            at < count ? 0 : add_curve_and_return_max_ms(study, answer, (enum colour)at, diagram);
-        if (longest < 0)
-            continue;
-        drawn[at] = curve_name(answer->objective);
-        count += at == count;
-        most = fmax(most, fmax(longest, answer->limit->number));
+        enum colour colour = 0;
+        while (colour < drawn.count && strcmp(drawn.items[colour], name) != 0)
+            colour++;
+        if (colour == drawn.count) {
+            struct drawn_samples samples = objective_points(study, answer);
+            if (!samples.count)
+                continue;
+            most = fmax(most, samples.items[samples.count - 1]);
+            series_percentiles(diagram_add(diagram, SERIES_LINE, colour, name), &samples);
+            free(samples.items);
+            strs_add(&drawn, name);
+        }
+        most = fmax(most, answer->limit->number);
         chart_limit(diagram, answer->objective->statistic, answer->limit,
-                    objective_state_name(answer->state), (enum colour)at);
+                    objective_state_name(answer->state), colour);
     }
     text_add(&diagram->title, "Objectives: times and their limits");
     chart_note(study, diagram);
     diagram->x = time_axis("duration", 0, most, most);
     diagram->y = (struct axis){.label = "percentile (%)", .percent = true, .to = 103};
+    return (struct chart_words){0};
 }
 
 const struct chart chart_objectives = {

@@ -105,9 +105,9 @@ static struct chart_words fill(const struct study *study, struct diagram *diagra
         group++;
     if (group == end)
         return (struct chart_words){0};
-    struct drawn_samples totals = chart_samples(&study->sweep, group->total->name);
+    struct drawn_samples totals = chart_samples(study->sweep, group->total->name);
     uint32_t count = find_bars(&totals, bars);
-    add_up(study->sweep.pool, &group->total->ref, bars);
+    add_up(study->sweep->pool, &group->total->ref, bars);
     text_add(&diagram->title, "Where the time went%s", chart_raft_suffix(study));
     chart_note(study, diagram);
     text_add(&diagram->note, ", %s", group->words);
@@ -125,5 +125,5 @@ static struct chart_words fill(const struct study *study, struct diagram *diagra
 const struct chart chart_phases = {
     .name = "phases",
     .place = PLACE_TIMES,
-    .fill_and_describe = fill,
+    .fill = fill,
 };

@@ -1,6 +1,4 @@
 /* Charts one dot per run. sim/show/pages/report/page.js lets the reader select a dot. */
-#include <stdlib.h>
-
 #include "sim/study/report/chart.h"
 
 static const struct layer {
@@ -14,13 +12,13 @@ static const struct layer {
 
 /* Adds one series of the scatter plot: the passed runs, the failed runs, or rings around the runs
  * that have a timeline. */
-static void add_layer(struct diagram *diagram, const struct scatter *scatter,
-                      const struct layer *layer)
+static void add_layer(struct diagram *diagram, const struct study *study, const struct layer *layer)
 {
     struct series *series = NULL;
-    for (size_t i = 0; i < scatter->count; i++) {
-        const struct dot *dot = &scatter->dots[i];
-        if (layer->kind == SERIES_RINGS ? !dot->kept : dot->failed != layer->failed)
+    for (size_t i = 0; i < study->scatter.count; i++) {
+        const struct dot *dot = &study->scatter.dots[i];
+        if (layer->kind == SERIES_RINGS ? !study_keeps(study, dot->seed)
+                                        : dot->failed != layer->failed)
             continue;
         series = series ? series : diagram_add(diagram, layer->kind, layer->colour, layer->name);
         series_add_row(series, (double[]){(double)dot->seed, dot->ms}, 2);
@@ -30,7 +28,7 @@ static void add_layer(struct diagram *diagram, const struct scatter *scatter,
 static struct chart_words fill_scatter_plot_of_runs(const struct study *study,
                                                     struct diagram *diagram)
 {
-    struct scatter scatter = load_scatter_plot_dots(study);
+    const struct scatter scatter = study->scatter;
     text_add(&diagram->title, "Every run");
     chart_note(study, diagram);
     if (scatter.hidden)
@@ -38,8 +36,7 @@ static struct chart_words fill_scatter_plot_of_runs(const struct study *study,
     diagram->x = scatter.x;
     diagram->y = scatter.y;
     for (size_t i = 0; i < countof(layers); i++)
-        add_layer(diagram, &scatter, &layers[i]);
-    free(scatter.dots);
+        add_layer(diagram, study, &layers[i]);
     if (!replays_can_offer_any(study->report.replays))
         return (struct chart_words){.caption = "Each dot is one run."};
     return (struct chart_words){
@@ -51,5 +48,5 @@ static struct chart_words fill_scatter_plot_of_runs(const struct study *study,
 const struct chart chart_runs = {
     .name = "runs",
     .place = PLACE_SCATTER,
-    .fill_and_describe = fill_scatter_plot_of_runs,
+    .fill = fill_scatter_plot_of_runs,
 };

@@ -38,7 +38,7 @@ static double plot_terms_of_run(struct diagram *diagram, struct series *series,
 static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct diagram *diagram,
                                            double *last_term_ms)
 {
-    const struct source *own = &study->own;
+    const struct source *own = study->own;
     struct run *run = run_new();
     struct strip *strip = strip_new();
     uint32_t count = 0;
@@ -64,8 +64,8 @@ static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct dia
 /* Returns a sentence if the lines are flat after the cold start, and the page is not about that. */
 static const char *describe_flat_terms(const struct study *study, double last_term_ms)
 {
-    const struct results *results = &study->sweep.results;
-    if (is_about_cold_start(&study->subject, results, &study->own.scenario) ||
+    const struct results *results = &study->sweep->results;
+    if (is_about_cold_start(&study->subject, results, &study->own->scenario) ||
         results->raft.unconverged || results->raft.elections.most != 1 ||
         last_term_ms > results->cold_starts.longest.ms)
         return NULL;
@@ -78,7 +78,7 @@ static struct chart_words fill_terms_over_time_chart(const struct study *study,
 {
     if (!study->worst)
         return (struct chart_words){0};
-    bool epochs = study->sweep.results.epochs;
+    bool epochs = study->sweep->results.epochs;
     diagram->x = (struct axis){.label = "simulated time", .time = true, .to = 1};
     diagram->y = (struct axis){.label = epochs ? "highest epoch (number)" : "highest term (number)",
                                .whole = true,
@@ -93,7 +93,7 @@ static struct chart_words fill_terms_over_time_chart(const struct study *study,
     text_add(&diagram->title, "%s over time%s", epochs ? "Epoch" : "Term",
              chart_raft_suffix(study));
     chart_note(study, diagram);
-    if (count && count < study->sweep.runs)
+    if (count && count < study->sweep->runs)
         text_add(&diagram->note, ": the first %u", count);
     return (struct chart_words){
         .caption = SENTENCES(
@@ -107,5 +107,5 @@ const struct chart chart_terms = {
     .name = "terms",
     .place = PLACE_TERMS,
     .answers = ANSWERS_WHEN,
-    .fill_and_describe = fill_terms_over_time_chart,
+    .fill = fill_terms_over_time_chart,
 };

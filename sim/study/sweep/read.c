@@ -1,9 +1,48 @@
-/* Combines the results files of several shards into one sweep, without copying the files. */
+/* Reads a sweep from results files, and finds the seeds that they lack. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/base/map.h"
 #include "sim/study/sweep/parts.h"
+
+/* Adds to `missing` the seeds of `asked` that are not skipped. */
+struct missing_search {
+    const struct seed_set *asked;
+    struct seed_set *missing;
+    size_t span;   /* the first one of `asked` that is not done */
+    uint64_t next; /* all lower seeds are done */
+};
+
+/* Skips a seed that has a run. Seeds must ascend, and UINT64_MAX ends the search. */
+static void missing_search_skip(void *context, uint64_t seed)
+{
+    struct missing_search *search = context;
+    for (; search->span < search->asked->count; search->span++) {
+        struct seed_span span = search->asked->spans[search->span];
+        uint64_t first = max_u64(span.first, search->next);
+        if (first < seed && first <= span.last)
+            seed_set_add(search->missing, first, min_u64(span.last, seed - 1));
+        if (seed <= span.last)
+            break;
+    }
+    search->next = seed + 1;
+}
+
+bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
+                const struct seed_range *range, const struct seed_set *asked)
+{
+    struct totals *totals = totals_new(columns, range);
+    bool ok = totals_read(totals, store);
+    totals_finish(totals, sweep);
+    if (!asked || !ok)
+        return ok;
+    struct missing_search search = {asked, .missing = &sweep->missing};
+    ok = store_each_seed(store, range->first, range->last, missing_search_skip, &search);
+    missing_search_skip(&search, UINT64_MAX);
+    return ok;
+}
+
+/* ---- several shards as one sweep, without copying the files ---- */
 
 /* A seed's state is one of these constants, or else a mix of its run's trace hash and verdict. The
  * mix has its lowest bit set, so that it never equals a constant. */
@@ -98,7 +137,7 @@ static void find_missing(struct joining *joining, const struct seed_set *asked, 
         for (uint64_t at = 0; at < BLOCK_SEEDS; at++)
             if (joining->seen[i].states[at] != SEED_UNSEEN)
                 missing_search_skip(&search, joining->seen[i].first + at);
-    missing_search_finish(&search);
+    missing_search_skip(&search, UINT64_MAX);
 }
 
 enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
