@@ -23,12 +23,8 @@ static bool describe_as_saved(struct described_cluster *described, const struct 
                               const struct settings *changes, struct error *error)
 {
     struct baseline_check check = {.now = scenario, .settings = changes};
-    bool ok = baseline_check_open(&check, error);
-    if (ok) {
-        struct saved_cluster saved = baseline_saved_cluster(&check);
-        ok = describe_saved_cluster(described, &saved, scenario->file, error);
-        saved_cluster_close(&saved);
-    }
+    bool ok =
+        baseline_check_open(&check, error) && describe_saved_cluster(described, &check, error);
     baseline_check_close(&check);
     return ok;
 }

@@ -304,7 +304,7 @@ static const struct {
     enum verdict verdict;
     enum judgement_word word;
     struct made_group groups[MADE_GROUPS];
-    const char *reason, *findings, *omitted, *worst, *json;
+    const char *reason, *findings, *omitted, *json;
 } reports[] = {
     {VERDICT_PASS, JUDGED_PASS, {{0}}, .reason = "above 5 %, 40 seeds", .omitted = "harm",
      .json = "\"lacks\":[],\"changes\":[]"},
@@ -323,19 +323,20 @@ static const struct {
      .reason = "40 seeds, but failover p90 rises", .findings = "none did after the change",
      .omitted = "is an example"},
     {WORSE, {{ALL, .b.failover_ms = 2000}}, .reason = "The tolerance is 5 %.",
-     .worst = "failover[crash].total_ms p50", .omitted = "note"},
+     .json = "\"failover[crash].total_ms\",\"statistic\":\"p50\",\"worse\":true", .omitted = "note"},
     {WORSE, {{ALL, {.wait_ms = 200}, {.wait_ms = 900, .failover_ms = 1700}}},
-     .worst = "client.wait_ms p50", .findings = "detect phase, which is 700 ms longer"},
+     .reason = "baseline: client wait", .findings = "detect phase, which is 700 ms longer"},
     {WORSE, {{ALL, {.downtime_ms = 1000}, {.downtime_ms = 2000, .failover_ms = 500}}},
-     .worst = "outage.total_ms", .omitted = "phase",
+     .reason = "baseline: time without", .omitted = "phase",
      .json = "\"metric\":\"outage.total_ms\",\"statistic\":\"mean\",\"worse\":true"},
     {WORSE, {{10, .b.disrupted = 1}},
      .json = "\"deposed a working leader\",\"worse\":true,\"saved\":0,\"now\":0.25"},
-    {WORSE, {{ALL, .b = {.harms = NO_LEADER | OUTAGE, .amount = 1}}}, .worst = "no-leader",
+    {WORSE, {{ALL, .b = {.harms = NO_LEADER | OUTAGE, .amount = 1}}},
+     .reason = "ended without a working leader",
      .findings = "ended without a working leader", .omitted = "a long time"},
     {WORSE, {{ALL, .b = {.harms = DROPPED, .amount = 1, .failover_ms = 500}}},
-     .worst = "records-dropped", .omitted = "better"},
-    {WORSE, {{ALL, .b.ack_risk = 1}}, .worst = "acknowledgements",
+     .reason = "records", .omitted = "better"},
+    {WORSE, {{ALL, .b.ack_risk = 1}}, .reason = "acknowledgements",
      .findings = "acknowledgements are weaker"},
 };
 /* clang-format on */
@@ -359,8 +360,6 @@ TEST_EACH(a_check_names_what_decided_it, 0, countof(reports))
     ck_assert_msg(!reports[_i].omitted || !strstr(findings, reports[_i].omitted), "%s", findings);
     if (reports[_i].json)
         assert_contains("JSON", json_of(&check), reports[_i].json);
-    if (reports[_i].worst)
-        ck_assert_str_eq(baseline_worst_regression_text(&check), reports[_i].worst);
     change_close(&check.change);
     made_runs_free(made);
 }

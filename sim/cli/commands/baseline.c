@@ -74,7 +74,6 @@ struct job {
     const struct baseline_flags *given;
     struct scenario scenario;
     struct objective_answers objectives; /* of the saved runs */
-    struct baseline_replacement replacement;
     struct baseline_check check;
     bool is_judged;
     struct error error;
@@ -91,24 +90,11 @@ struct baseline_output {
     bool unwritten;  /* a baseline could not be written */
 };
 
-static void add_cell(struct baseline_output *output, const struct job *job, struct cell cell)
-{
-    cell.name = cell.file = job->file;
-    cell.judgement = judgement_of(cell.judgement.word, cell.judgement.reason);
-    table_add_cell(&output->table, cell);
-}
-
 static void add_unused(struct baseline_output *output, const char *file, enum grade grade,
                        const char *why)
 {
     enum judgement_word word = judgement_word_for(grade_status(grade), LIGHT_RED);
     TABLE_CELL(&output->table, str("%s", file), grade, judgement_of(word, why));
-}
-
-/* Runs that fail by themselves, whatever the baseline says. */
-static bool is_broken(enum verdict verdict)
-{
-    return verdict <= VERDICT_LIVENESS;
 }
 
 static void refuse_job(const struct job *job, enum grade grade, struct baseline_output *output)
@@ -125,20 +111,56 @@ static void print_user_failures(const struct runs *runs)
     doc_write(&doc, stderr);
 }
 
-static void print_remarks(const struct job *job, const struct objective_answers *answers,
-                          struct doc *doc)
-{
-    objectives_write(answers, NULL, doc);
-    notes_print(&job->scenario, NULL, doc);
-    DOC_SAY(doc, IF(job->scenario.elector, "%s", scenario_title(&job->scenario)), .indent = 4);
-    DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
-}
-
 /* ---- save ---- */
 
-static void report_saved(const struct job *job, const struct runs *runs, const char *path,
-                         const char *metric, struct baseline_output *output)
+/* A new baseline that checks less than the one it replaces makes the gate weaker. */
+static void warn_if_weaker(const struct baseline *old, const struct baseline *now)
 {
+    const char *extra = baseline_extra_metric(old), *metric = baseline_extra_metric(now);
+    struct doc doc = doc_terminal();
+    DOC_SAY(&doc,
+            IF(baseline_seeds(now) < baseline_seeds(old),
+               "The old baseline had %s, and the new one has only %s.",
+               str_counted(baseline_seeds(old), "seed"), str_count(baseline_seeds(now))),
+            .label = "warning:", .indent = 9);
+    DOC_SAY(&doc,
+            IF(extra && (!metric || strcmp(metric, extra) != 0),
+               "The old baseline checked an extra metric. To keep it, save again with --metric %s",
+               str_shell(extra)),
+            .label = "warning:", .indent = 9);
+    doc_write(&doc, stderr);
+}
+
+/* Prints how the new file differs from `old`, with the risks that it accepts. Returns the same as
+ * JSON, which is null unless both files can be read. */
+static cJSON *report_replacement(const struct job *job, const struct stored_baseline *old,
+                                 struct doc *doc)
+{
+    struct baseline now = {0};
+    struct baseline_replacement replacement = {&old->file, .now = &now};
+    if (old->has_scenario) {
+        const struct strs risks =
+            list_risks(baseline_risks(&old->file, &old->scenario, &job->scenario));
+        replacement.edits =
+            baseline_edits_between(&old->scenario, &job->scenario, &job->given->settings.settings);
+        for (size_t i = 0; i < risks.count; i++)
+            strs_add(&replacement.edits, risks.items[i]);
+    }
+    bool replaces =
+        old->is_read && baseline_open(&now, baseline_path(job->file), &(struct error){0});
+    if (replaces) {
+        baseline_write_replacement(&replacement, doc);
+        warn_if_weaker(&old->file, &now);
+    }
+    cJSON *json = replaces ? baseline_replacement_to_json(&replacement) : cJSON_CreateNull();
+    baseline_close(&now);
+    return json;
+}
+
+static void report_saved(const struct job *job, const struct runs *runs, const char *metric,
+                         const struct stored_baseline *old, struct baseline_output *output)
+{
+    const char *path = baseline_path(job->file);
     enum verdict verdict = objectives_verdict(&job->objectives, VERDICT_PASS);
     struct doc lines = doc_terminal(), *doc = &lines;
     const struct harm_comparison harms = harms_compare(runs, 0, 0, 0);
@@ -146,12 +168,14 @@ static void report_saved(const struct job *job, const struct runs *runs, const c
     cJSON *object = OBJECT(KEY("scenario", job->scenario.given_name), KEY("baseline", path),
                            KEY("seeds", seeds), KEY_IF(metric, "metric", metric));
     objectives_add_json(object, &job->objectives);
-    baseline_add_harms(object, &harms, verdict == VERDICT_PASS);
-    notes_add_json(object, &job->scenario);
-    ADD_ITEM(output->json,
-             ADD_KEYS(object, KEY("replaced", baseline_replacement_to_json(&job->replacement))));
+    enum light light = light_of(verdict == VERDICT_PASS, has_harm_after_change(&harms));
+    notes_add_json(ADD_KEYS(object, KEYS_OF(baseline_harms_to_json(&harms, light))),
+                   &job->scenario);
     doc_print(doc, "saved %s: seeds %s\n", str_escaped(path), seeds);
-    print_remarks(job, &job->objectives, doc);
+    objectives_write(&job->objectives, NULL, doc);
+    notes_print(&job->scenario, NULL, doc);
+    DOC_SAY(doc, IF(job->scenario.elector, "%s", scenario_title(&job->scenario)), .indent = 4);
+    DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_by_seriousness(&harms, place);
         if (harms.rows[row].runs[1])
@@ -160,36 +184,15 @@ static void report_saved(const struct job *job, const struct runs *runs, const c
                                         : harm_title_with_split(row, harms.lost[1]),
                       str_count(harms.rows[row].runs[1]), str_counted(harms.seeds, "run"));
     }
-    baseline_write_replacement(&job->replacement, doc);
+    ADD_ITEM(output->json, ADD_KEYS(object, KEY("replaced", report_replacement(job, old, doc))));
     const char *reason = verdict == VERDICT_PASS
                              ? "the baseline was saved"
                              : objective_reason_text(deciding_objective(&job->objectives));
     output->judged += verdict != VERDICT_PASS;
-    add_cell(output, job,
-             (struct cell){.grade = grade_of(verdict),
-                           .judgement = {judgement_word_for(verdict_status(verdict), LIGHT_GREEN),
-                                         .reason = str("%s: %s", job->scenario.name, reason)},
-                           .detail = str_take(doc_text(doc))});
-}
-
-/* A new baseline that checks less than the one it replaces makes the gate weaker. */
-static void warn_if_weaker(const struct job *job, const struct baseline *old, uint64_t seeds)
-{
-    const char *extra = baseline_extra_metric(old), *metric = job->given->metric;
-    uint64_t old_seeds = old->last - old->first + 1;
-    struct doc doc = doc_terminal();
-    if (seeds < old_seeds)
-        DOC_SAY(&doc,
-                str("The old baseline had %s, and the new one has only %s.",
-                    str_counted(old_seeds, "seed"), str_count(seeds)),
-                .label = "warning:", .indent = 9);
-    if (extra && (!metric || strcmp(metric, extra) != 0))
-        DOC_SAY(
-            &doc,
-            str("The old baseline checked an extra metric. To keep it, save again with --metric %s",
-                str_shell(extra)),
-            .label = "warning:", .indent = 9);
-    doc_write(&doc, stderr);
+    TABLE_CELL(&output->table, job->file, grade_of(verdict),
+               judgement_of(judgement_word_for(verdict_status(verdict), LIGHT_GREEN),
+                            str("%s: %s", job->scenario.name, reason)),
+               .file = job->file, .detail = str_take(doc_text(doc)));
 }
 
 static void report_not_saved(struct job *job, const struct runs *runs, const char *path,
@@ -212,14 +215,8 @@ static void save(struct job *job, struct baseline_output *output)
     }
     struct baseline baseline = {.plan = job->scenario.digest};
     const char *path = baseline_path(job->file);
-    struct baseline old;
-    struct error ignored;
-    bool replaces = baseline_open(&old, path, &ignored);
-    job->replacement.edits = baseline_edits(&job->scenario, &job->given->settings.settings);
-    const struct strs risks = baseline_risks_to_accept(&job->scenario);
-    for (size_t i = 0; i < risks.count; i++)
-        strs_add(&job->replacement.edits, risks.items[i]);
-    job->replacement.old = baseline_summarise(path);
+    struct stored_baseline old;
+    stored_baseline_open(&old, path, &job->scenario);
     struct runs *runs = runs_new_of(&job->scenario, seeds.first, seeds.last);
     if (job->given->metric)
         runs_ask(runs, job->given->metric);
@@ -250,14 +247,11 @@ static void save(struct job *job, struct baseline_output *output)
         refuse_job(job, GRADE_SKIPPED, output);
         output->unwritten = true;
     } else {
-        job->replacement.now = baseline_summarise(path);
-        report_saved(job, runs, path, baseline.gated[0], output);
-        if (replaces)
-            warn_if_weaker(job, &old, runs->done);
+        report_saved(job, runs, baseline.gated[0], &old, output);
     }
     runs_free(more);
     runs_free(runs);
-    baseline_close(&old);
+    stored_baseline_close(&old);
     baseline_close(&baseline);
 }
 
@@ -266,6 +260,7 @@ static void save(struct job *job, struct baseline_output *output)
 static void print_check(const struct job *job, struct strs edits, struct doc *doc)
 {
     const struct baseline_check *check = &job->check;
+    bool is_broken = check->verdict <= VERDICT_LIVENESS; /* whatever the baseline says */
     struct head head = {.judgement = baseline_judgement(check),
                         .ran = scenario_title(&job->scenario),
                         .faults_of = &job->scenario,
@@ -278,14 +273,12 @@ static void print_check(const struct job *job, struct strs edits, struct doc *do
                   str_counted(check->runs->added, "seed"));
     notes_print(&job->scenario, NULL, doc);
     DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
-    DOC_SAY(doc, baseline_veto_text(check), .indent = 4);
-    DOC_SAY(doc, baseline_unguarded_text(check), .indent = 4);
     if (baseline_is_outdated(check))
         DOC_SAY(doc, baseline_outdated_text(check), .indent = 4);
-    else if (!is_broken(check->verdict))
+    else if (!is_broken)
         baseline_write_changes(check, &head.judgement, doc);
-    DOC_SAY(doc, text_of(&check->upgrade), .indent = 4);
-    if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
+    baseline_write_warnings(check, doc);
+    if (!is_broken && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
         (check->verdict != VERDICT_PASS || check->change.rating == RATING_BETTER))
         doc_print(doc, "    %s  %s%s\n",
                   check->model_changed && check->why ? "save again" : "to accept",
@@ -313,13 +306,11 @@ static void report_check(struct job *job, struct baseline_output *output)
     for (size_t i = 0; i < edits.count; i++)
         strs_add_once(&output->table.head.changes, edits.items[i]);
     output->judged++;
-    add_cell(
-        output, job,
-        (struct cell){.grade = grade_of(objectives_verdict(&check->objectives, check->verdict)),
-                      .judgement = judgement,
-                      .changed = check->change.rating != RATING_SAME,
-                      .detail = str_take(doc_text(&lines))});
-    if (is_broken(check->verdict))
+    TABLE_CELL(
+        &output->table, job->file, grade_of(objectives_verdict(&check->objectives, check->verdict)),
+        judgement_of(judgement.word, judgement.reason), .file = job->file,
+        .changed = check->change.rating != RATING_SAME, .detail = str_take(doc_text(&lines)));
+    if (check->verdict <= VERDICT_LIVENESS)
         print_user_failures(check->runs);
 }
 
@@ -455,14 +446,7 @@ static bool can_have_baseline(const struct suite_files *found, bool saves, struc
                   found->path);
 }
 
-static void print_warning(struct error sentence)
-{
-    struct doc doc = doc_terminal();
-    DOC_SAY(&doc, sentence.text);
-    doc_write(&doc, stderr);
-}
-
-/* Of a folder, a check takes the scenarios that have a baseline. */
+/* In a folder, a check takes only the scenarios that have a baseline. */
 static bool add_scenarios(struct paths *files, const struct suite_files *found, bool saves,
                           struct error *error)
 {
@@ -487,6 +471,7 @@ static void add_files(struct paths *files, struct suite_files found, struct path
                       struct baseline_output *output)
 {
     bool saves = output->saves;
+    struct doc warnings = doc_terminal();
     struct error error;
     bool ok = suite_files_open(&found, &error) && can_have_baseline(&found, saves, &error) &&
               add_scenarios(files, &found, saves, &error);
@@ -497,8 +482,9 @@ static void add_files(struct paths *files, struct suite_files found, struct path
     for (size_t i = 0; ok && i < found.orphans.count; i++)
         if (!paths_contain(warned, found.orphans.items[i])) {
             paths_add(warned, found.orphans.items[i]);
-            print_warning(suite_orphan_advice(found.orphans.items[i]));
+            DOC_SAY(&warnings, suite_orphan_advice(found.orphans.items[i]));
         }
+    doc_write(&warnings, stderr);
     if (!ok || (!saves && found.is_folder && found.orphans.count))
         add_unused(output, found.operand, GRADE_REFUSED,
                    ok ? "a baseline in this folder has no scenario" : error.text);

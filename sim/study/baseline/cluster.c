@@ -65,14 +65,14 @@ static void adopt_filed_values(cJSON *saved, const cJSON *now, const cJSON *writ
     }
 }
 
-/* Returns the saved scenario as this version would read it. The caller frees the result. */
-static char *saved_text(const struct baseline_check *check)
+/* Returns the saved scenario as this version would read it. */
+static const char *saved_text(const struct baseline_check *check)
 {
     static const char *const filed[] = {"cluster", "elector", "topics", "clients"};
     const struct baseline *baseline = &check->baseline;
     if (is_this_version(baseline->program) || !json_member(baseline->guards, "settings") ||
         have_files_changed(check))
-        return copy_text(baseline->text);
+        return baseline->text;
     struct json saved = {0}, written = {0}, now = scenario_json(check->given);
     struct error ignored;
     bool opened = json_open(&saved, "", baseline->text, strlen(baseline->text), &ignored) &&
@@ -80,7 +80,7 @@ static char *saved_text(const struct baseline_check *check)
                   settings_apply(&written, check->settings, &ignored);
     for (size_t i = 0; opened && i < countof(filed); i++)
         adopt_filed_values(saved.root, now.root, written.root, filed[i]);
-    char *text = opened ? json_text(saved.root) : copy_text(baseline->text);
+    const char *text = opened ? json_str(saved.root) : baseline->text;
     json_close(&saved);
     json_close(&written);
     json_close(&now);
@@ -91,14 +91,9 @@ static char *saved_text(const struct baseline_check *check)
 
 bool baseline_cluster_may_differ(const struct baseline_check *check)
 {
-    if (have_files_changed(check))
-        return true;
-    if (strcmp(check->baseline.text, check->now->text) == 0)
-        return false;
-    char *saved = saved_text(check);
-    bool differs = !scenarios_have_same_cluster(saved, check->now->text);
-    free(saved);
-    return differs;
+    return have_files_changed(check) ||
+           (strcmp(check->baseline.text, check->now->text) != 0 &&
+            !scenarios_have_same_cluster(saved_text(check), check->now->text));
 }
 
 /* What the baseline does not record is taken from the current files, and so does not differ. */
@@ -117,26 +112,16 @@ static struct cluster_shape *saved_shape(const struct baseline_check *check)
     return saved;
 }
 
-struct saved_cluster baseline_saved_cluster(const struct baseline_check *check)
-{
-    return (struct saved_cluster){saved_text(check), saved_shape(check)};
-}
-
-void saved_cluster_close(struct saved_cluster *saved)
-{
-    free(saved->text);
-    free(saved->shape);
-    *saved = (struct saved_cluster){0};
-}
-
-bool describe_saved_cluster(struct described_cluster *cluster, const struct saved_cluster *saved,
-                            const char *file, struct error *error)
+bool describe_saved_cluster(struct described_cluster *cluster, const struct baseline_check *check,
+                            struct error *error)
 {
     struct scenario scenario = {0};
+    struct cluster_shape *shape = saved_shape(check);
     *cluster = (struct described_cluster){0};
-    bool ok = variant_read(&scenario, file, saved->text, NULL, error);
+    bool ok = variant_read(&scenario, check->given->file, saved_text(check), NULL, error);
     if (ok)
-        describe_cluster(cluster, &scenario, saved->shape);
+        describe_cluster(cluster, &scenario, shape);
     scenario_close(&scenario);
+    free(shape);
     return ok;
 }

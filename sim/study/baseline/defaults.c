@@ -14,9 +14,8 @@
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/sides/clients.h"
 
-/* Reads the baseline's scenario with the recorded values of these defaults. */
-static bool read_with_defaults(struct scenario *scenario, const struct baseline_check *check,
-                               struct changed_defaults defaults)
+bool baseline_read_with_defaults(struct scenario *scenario, const struct baseline_check *check,
+                                 struct changed_defaults defaults)
 {
     struct strs items = {0};
     for (size_t i = 0; i < defaults.count; i++)
@@ -102,7 +101,7 @@ static void supply_version(struct baseline_check *check)
     json_close(&tree);
     const char *item = str("cluster.raft." VERSION_KEY "=%s", version_text(version));
     struct scenario saved = {0}, supplied = {0};
-    if (read_with_defaults(&saved, check, (struct changed_defaults){0}) &&
+    if (baseline_read_with_defaults(&saved, check, (struct changed_defaults){0}) &&
         !saved.release.is_given && are_releases_of_one_system(&saved, now) &&
         scenario_change(&supplied, &saved, &(struct settings){1, &item}, &(struct error){0}))
         replace_saved_text(&check->baseline, &supplied, saved.digest != check->baseline.plan);
@@ -115,7 +114,7 @@ void baseline_apply_defaults(struct baseline_check *check)
     struct baseline *baseline = &check->baseline;
     supply_version(check);
     struct scenario today = {0}, restored = {0};
-    bool is_valid = read_with_defaults(&today, check, (struct changed_defaults){0});
+    bool is_valid = baseline_read_with_defaults(&today, check, (struct changed_defaults){0});
     if (is_valid)
         baseline_supply_defaults(baseline, &today);
     const struct changed_defaults changed =
@@ -123,7 +122,7 @@ void baseline_apply_defaults(struct baseline_check *check)
     /* A scenario that is invalid under today's defaults can only run with the recorded ones. */
     const struct changed_defaults set =
         is_valid && changed.count ? defaults_set_in(check->now, &today, changed) : changed;
-    bool is_restored = set.count && read_with_defaults(&restored, check, set);
+    bool is_restored = set.count && baseline_read_with_defaults(&restored, check, set);
     if (is_restored) /* another digest must still show that the user's code has changed */
         replace_saved_text(baseline, &restored, is_valid && today.digest != baseline->plan);
     if (is_restored || is_valid)
@@ -138,7 +137,8 @@ bool baseline_check_same_cluster(const struct baseline_check *check, struct erro
     struct scenario saved = {0};
     struct strs settings = {0};
     if (check->baseline.text && scenario_runs_user_code(check->now) &&
-        read_with_defaults(&saved, check, (struct changed_defaults){0}) && saved.is_real_system)
+        baseline_read_with_defaults(&saved, check, (struct changed_defaults){0}) &&
+        saved.is_real_system)
         settings = settings_of_user_code(&saved, check->now);
     scenario_close(&saved);
     return !settings.count ||
@@ -147,11 +147,6 @@ bool baseline_check_same_cluster(const struct baseline_check *check, struct erro
                "%s was saved with the preset's transport and client, but your code runs with %s; "
                "save the baseline with your code, or set these keys in the scenario first",
                check->path, strs_and(settings));
-}
-
-bool baseline_read_as_recorded(struct scenario *scenario, const struct baseline_check *check)
-{
-    return read_with_defaults(scenario, check, check->changed_defaults);
 }
 
 /* ---- in words and JSON ---- */

@@ -151,28 +151,17 @@ void baseline_write_changes(const struct baseline_check *check, const struct jud
     write_finding(out, "note", missing_data_note(check));
 }
 
-const char *baseline_worst_regression_text(const struct baseline_check *check)
+void baseline_write_warnings(const struct baseline_check *check, struct doc *doc)
 {
-    static const char *const reasons[] = {[REASON_OBJECTIVE] = "objectives",
-                                          [REASON_NEEDLESS] = "needless elections",
-                                          [REASON_RARE_HEARTBEATS] = "needless elections",
-                                          [REASON_COPIES] = "acknowledgements",
-                                          [REASON_FAILED_REQUESTS] = "client.failed_share",
-                                          [REASON_UNLIKE_MODELS] = "preset",
-                                          [REASON_CUT_SHORT] = "undecided runs",
-                                          [REASON_UNSTABLE] = STABILITY_NAME,
-                                          [REASON_WAITING] = "healthy_for"};
-    const struct harm_comparison *harms = &check->change.harms;
-    const struct comparison *c = check->change.deciding;
-    if (harms->verdict == RATING_WORSE)
-        return harm_row_name(harms_headline_row(harms));
-    if (check->change.reason > REASON_TRADED_HARMS)
-        return reasons[check->change.reason];
-    const char *metric = c->runs->metrics[c->by_outages ? c->outages : c->metric].name;
-    for (int row = CHANGE_P50; row <= CHANGE_MEAN && !c->by_outages; row++)
-        if (c->changes[row].judged == RATING_WORSE)
-            return str("%s %s", metric, c->changes[row].name);
-    return str("%s", metric);
+    const struct text *veto = &check->change.veto, *risks = &check->change.unguarded;
+    const char *unguarded = IF(risks->count,
+                               "The baseline does not record whether this is new: %s. If it is "
+                               "intended, save the baseline again.",
+                               text_of(risks));
+    DOC_SAY(doc, IF(veto->count, "A shorter timeout is not advised. %s", text_of(veto)),
+            .indent = 4);
+    DOC_SAY(doc, SENTENCES(unguarded, text_of(&check->change.pauses)), .indent = 4);
+    DOC_SAY(doc, text_of(&check->upgrade), .indent = 4);
 }
 
 const char *baseline_save_flags(const struct baseline_check *check)
@@ -181,7 +170,7 @@ const char *baseline_save_flags(const struct baseline_check *check)
     const struct scenario *now = check->given;
     uint64_t by_default =
         now->seeds_given ? now->sweep_last - now->sweep_first + 1 : SWEEP_DEFAULT_SEEDS;
-    bool has_more_seeds = saved->last - saved->first + 1 > by_default;
+    bool has_more_seeds = baseline_seeds(saved) > by_default;
     const char *extra = baseline_extra_metric(saved);
     return str("%s%s",
                IF(has_more_seeds, " --seeds %" PRIu64 "..%" PRIu64, saved->first, saved->last),

@@ -20,91 +20,50 @@ static bool is_judged(const struct baseline *baseline, const char *metric)
     return true;
 }
 
-static struct summary_metric summarise_metric(const struct baseline *baseline, const char *metric)
+static bool has_metric(const struct baseline *baseline, const char *metric)
 {
-    struct summary_metric summary = {.name = str("%s", metric)};
-    for (enum figure_id figure = 0; figure < FIGURES; figure++)
-        summary.figures[figure] = baseline_figure(baseline, metric, figure);
-    return summary;
-}
-
-struct baseline_summary baseline_summarise(const char *path)
-{
-    struct baseline baseline;
-    bool is_read = baseline_open(&baseline, path, &(struct error){0});
-    struct baseline_summary summary = {.is_read = is_read,
-                                       .first = baseline.first,
-                                       .last = baseline.last,
-                                       .lacks = baseline.unknown_outcomes,
-                                       .redefined_harms = baseline.redefined_outcomes,
-                                       .has_old_figures = baseline.has_old_figures};
-    for (uint32_t i = 0; is_read && i < baseline.kept_count; i++)
-        if (is_judged(&baseline, baseline.kept[i]))
-            summary.metrics[summary.metric_count++] = summarise_metric(&baseline, baseline.kept[i]);
-    for (uint32_t row = 0; is_read && row < HARM_ROWS; row++)
-        summary.harms[row] = baseline_runs_with(&baseline, row);
-    baseline_close(&baseline);
-    return summary;
-}
-
-/* ---- the differences ---- */
-
-static const struct summary_metric *find_metric(const struct baseline_summary *summary,
-                                                const char *name)
-{
-    for (uint32_t i = 0; i < summary->metric_count; i++)
-        if (strcmp(summary->metrics[i].name, name) == 0)
-            return &summary->metrics[i];
-    return NULL;
+    for (uint32_t i = 0; i < baseline->kept_count; i++)
+        if (strcmp(baseline->kept[i], metric) == 0)
+            return is_judged(baseline, metric);
+    return false;
 }
 
 /* Lists the metrics of both files, the new one's first: either those that the files define alike,
  * or the others. */
 static struct strs metrics_of(const struct baseline_replacement *replacement, bool alike)
 {
-    const struct baseline_summary *const files[] = {&replacement->now, &replacement->old};
+    const struct baseline *const files[] = {replacement->now, replacement->old};
     bool may_differ = files[0]->has_old_figures != files[1]->has_old_figures;
     struct strs names = {0};
     for (size_t file = 0; file < countof(files); file++)
-        for (uint32_t i = 0; i < files[file]->metric_count; i++) {
-            const char *name = files[file]->metrics[i].name;
+        for (uint32_t i = 0; i < files[file]->kept_count; i++) {
+            const char *name = files[file]->kept[i];
             bool differs =
-                may_differ && metric_was_redefined(name) && find_metric(files[!file], name);
-            if (differs != alike)
+                may_differ && metric_was_redefined(name) && has_metric(files[!file], name);
+            if (is_judged(files[file], name) && differs != alike)
                 strs_add_once(&names, name);
         }
     return names;
 }
 
-static double figure_of(const struct baseline_summary *file, const char *metric,
-                        enum figure_id figure)
+static double figure_of(const struct baseline *file, const char *metric, enum figure_id figure)
 {
-    const struct summary_metric *found = find_metric(file, metric);
-    return found ? found->figures[figure] : (double)NAN;
+    return has_metric(file, metric) ? baseline_figure(file, metric, figure) : (double)NAN;
 }
 
-static uint64_t seed_count(const struct baseline_summary *summary)
+static const char *seeds_text(const struct baseline *file)
 {
-    return summary->last - summary->first + 1;
-}
-
-static const char *seeds_text(const struct baseline_summary *summary)
-{
-    return str("%" PRIu64 "..%" PRIu64, summary->first, summary->last);
+    return str("%" PRIu64 "..%" PRIu64, file->first, file->last);
 }
 
 static bool has_harm_changed(const struct baseline_replacement *replacement, uint32_t row)
 {
-    const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
-    return old->harms[row] * seed_count(now) != now->harms[row] * seed_count(old);
+    const struct baseline *old = replacement->old, *now = replacement->now;
+    return baseline_runs_with(old, row) * baseline_seeds(now) !=
+           baseline_runs_with(now, row) * baseline_seeds(old);
 }
 
-static bool is_harm_redefined(const struct baseline_replacement *replacement, uint32_t row)
-{
-    return (replacement->old.redefined_harms ^ replacement->now.redefined_harms) >> row & 1;
-}
-
-static const char *figure_text(const struct baseline_summary *file, const char *metric,
+static const char *figure_text(const struct baseline *file, const char *metric,
                                enum figure_id figure)
 {
     double value = figure_of(file, metric, figure);
@@ -117,12 +76,12 @@ static const char *figure_text(const struct baseline_summary *file, const char *
 static const char *metric_change_text(const struct baseline_replacement *replacement,
                                       const char *metric)
 {
-    bool is_new = !find_metric(&replacement->old, metric);
-    bool is_gone = !find_metric(&replacement->now, metric);
+    bool is_new = !has_metric(replacement->old, metric);
+    bool is_gone = !has_metric(replacement->now, metric);
     struct strs parts = {0};
     for (enum figure_id figure = 0; figure < FIGURES; figure++) {
-        const char *a = figure_text(&replacement->old, metric, figure);
-        const char *b = figure_text(&replacement->now, metric, figure);
+        const char *a = figure_text(replacement->old, metric, figure);
+        const char *b = figure_text(replacement->now, metric, figure);
         strs_add(&parts, IF(strcmp(a, b) != 0, "%s: %s", figure_name(figure),
                             JOIN(" → ", is_new ? "" : a, is_gone ? "" : b)));
     }
@@ -138,9 +97,7 @@ void baseline_write_edits(struct strs edits, struct doc *doc)
 
 void baseline_write_replacement(const struct baseline_replacement *replacement, struct doc *doc)
 {
-    const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
-    if (!old->is_read || !now->is_read)
-        return;
+    const struct baseline *old = replacement->old, *now = replacement->now;
     const struct strs metrics = metrics_of(replacement, true);
     struct strs results = {0};
     for (size_t i = 0; i < metrics.count; i++)
@@ -150,11 +107,13 @@ void baseline_write_replacement(const struct baseline_replacement *replacement, 
                  IF(has_harm_changed(replacement, row), "%s: %s → %s of %s%s",
                     row == HARM_data_lost ? "acknowledged data destroyed or offline"
                                           : harm_row_title(row),
-                    old->lacks >> row & 1 ? "not recorded"
-                                          : str("%s of %s", str_count(old->harms[row]),
-                                                str_counted(seed_count(old), "run")),
-                    str_count(now->harms[row]), str_count(seed_count(now)),
-                    IF(is_harm_redefined(replacement, row), " (its definition changed)")));
+                    old->unknown_outcomes >> row & 1
+                        ? "not recorded"
+                        : str("%s of %s", str_count(baseline_runs_with(old, row)),
+                              str_counted(baseline_seeds(old), "run")),
+                    str_count(baseline_runs_with(now, row)), str_count(baseline_seeds(now)),
+                    IF((old->redefined_outcomes ^ now->redefined_outcomes) >> row & 1,
+                       " (its definition changed)")));
     const struct strs redefined = metrics_of(replacement, false);
     doc_print(doc, "    Compared with the baseline that it replaces:\n");
     baseline_write_edits(replacement->edits, doc);
@@ -170,9 +129,7 @@ void baseline_write_replacement(const struct baseline_replacement *replacement, 
 
 cJSON *baseline_replacement_to_json(const struct baseline_replacement *replacement)
 {
-    const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
-    if (!old->is_read || !now->is_read)
-        return cJSON_CreateNull();
+    const struct baseline *old = replacement->old, *now = replacement->now;
     const struct strs metrics = metrics_of(replacement, true);
     cJSON *results = cJSON_CreateArray(), *harms = cJSON_CreateArray();
     for (size_t i = 0; i < metrics.count; i++)
@@ -187,8 +144,9 @@ cJSON *baseline_replacement_to_json(const struct baseline_replacement *replaceme
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         if (has_harm_changed(replacement, row))
             ADD_ITEM(harms, OBJECT(KEY("harm", harm_row_name(row)),
-                                   KEY_OR_NULL(!(old->lacks >> row & 1), "saved", old->harms[row]),
-                                   KEY("now", now->harms[row])));
+                                   KEY_OR_NULL(!(old->unknown_outcomes >> row & 1), "saved",
+                                               baseline_runs_with(old, row)),
+                                   KEY("now", baseline_runs_with(now, row))));
     return OBJECT(KEY("seeds", seeds_text(old)), KEY("edits", replacement->edits),
                   KEY("results", results), KEY("harms", harms));
 }
@@ -209,58 +167,38 @@ struct strs baseline_edits_for_review(const struct scenario *old, const struct s
     return edits;
 }
 
-/* Returns the version of raftsim that saved the file. */
-static const char *saved_by(const char *path)
+static void write_stored_changes(const struct stored_baseline *old,
+                                 const struct stored_baseline *now, struct strs shown,
+                                 struct doc *doc)
 {
-    struct baseline baseline;
-    struct error ignored;
-    const char *version =
-        baseline_open(&baseline, path, &ignored) ? str_escaped(baseline.program) : "";
-    baseline_close(&baseline);
-    return version;
-}
-
-static struct strs without_items(struct strs list, struct strs unwanted)
-{
-    struct strs rest = {0};
-    for (size_t i = 0; i < list.count; i++) {
-        size_t at = 0;
-        while (at < unwanted.count && strcmp(unwanted.items[at], list.items[i]) != 0)
-            at++;
-        if (at == unwanted.count)
-            strs_add(&rest, list.items[i]);
-    }
-    return rest;
-}
-
-static void write_note(const char *words, struct doc *doc)
-{
-    DOC_SAY(doc, words, .label = "    note", .indent = 12);
+    struct baseline_replacement replacement = {&old->file, .now = &now->file};
+    const struct strs edits = old->has_scenario && now->has_scenario
+                                  ? baseline_edits_for_review(&old->scenario, &now->scenario)
+                                  : (struct strs){0};
+    for (size_t i = 0; i < edits.count; i++)
+        if (!strs_contain(shown, edits.items[i]))
+            strs_add(&replacement.edits, edits.items[i]);
+    strs_add(&replacement.edits,
+             IF(strcmp(old->file.program, now->file.program) != 0, "raftsim: %s → %s",
+                str_escaped(old->file.program), str_escaped(now->file.program)));
+    baseline_write_replacement(&replacement, doc);
 }
 
 void baseline_write_file_changes(const char *old_path, const char *path, const struct scenario *now,
                                  struct strs shown, struct doc *doc)
 {
-    struct baseline_replacement replacement = {.old = baseline_summarise(old_path),
-                                               .now = baseline_summarise(path)};
-    if (!replacement.old.is_read || !replacement.now.is_read) {
-        write_note(str("raftsim cannot read the %s file, so the results are not compared",
-                       replacement.now.is_read ? "old" : "new"),
-                   doc);
-        return;
-    }
-    struct scenario before = {0}, after = {0};
-    bool has_scenarios = baseline_read_stored_scenario(&before, old_path, now) &&
-                         baseline_read_stored_scenario(&after, path, now);
-    if (has_scenarios)
-        replacement.edits = without_items(baseline_edits_for_review(&before, &after), shown);
-    const char *old_version = saved_by(old_path), *version = saved_by(path);
-    strs_add(&replacement.edits,
-             IF(strcmp(old_version, version) != 0, "raftsim: %s → %s", old_version, version));
-    baseline_write_replacement(&replacement, doc);
-    write_note(IF(!has_scenarios, "one of the files stores no scenario that raftsim can read, so "
-                                  "their settings and faults are not compared"),
-               doc);
-    scenario_close(&before);
-    scenario_close(&after);
+    struct stored_baseline before, after;
+    stored_baseline_open(&before, old_path, now);
+    stored_baseline_open(&after, path, now);
+    const char *note = IF(!before.has_scenario || !after.has_scenario,
+                          "one of the files stores no scenario that raftsim can read, so their "
+                          "settings and faults are not compared");
+    if (before.is_read && after.is_read)
+        write_stored_changes(&before, &after, shown, doc);
+    else
+        note = str("raftsim cannot read the %s file, so the results are not compared",
+                   after.is_read ? "old" : "new");
+    DOC_SAY(doc, note, .label = "    note", .indent = 12);
+    stored_baseline_close(&before);
+    stored_baseline_close(&after);
 }

@@ -226,41 +226,33 @@ struct strs baseline_edits_between(const struct scenario *saved, const struct sc
     return edits;
 }
 
-bool baseline_read_stored_scenario(struct scenario *saved, const char *path,
-                                   const struct scenario *now)
+void stored_baseline_open(struct stored_baseline *stored, const char *path,
+                          const struct scenario *now)
 {
-    struct baseline baseline = {0};
     struct error ignored;
-    bool opened = baseline_open(&baseline, path, &ignored) && baseline.text;
-    if (opened)
-        baseline_use_current_code(&baseline, now);
-    bool read = opened && variant_read(saved, now->file, baseline.text, NULL, &ignored);
-    baseline_close(&baseline);
-    return read;
+    *stored = (struct stored_baseline){0};
+    stored->is_read = baseline_open(&stored->file, path, &ignored);
+    if (!stored->is_read || !stored->file.text)
+        return;
+    baseline_use_current_code(&stored->file, now);
+    stored->has_scenario =
+        variant_read(&stored->scenario, now->file, stored->file.text, NULL, &ignored);
+}
+
+void stored_baseline_close(struct stored_baseline *stored)
+{
+    baseline_close(&stored->file);
+    scenario_close(&stored->scenario);
 }
 
 struct strs baseline_edits(const struct scenario *now, const struct settings *typed)
 {
-    struct scenario saved = {0};
-    struct strs edits = {0};
-    if (baseline_read_stored_scenario(&saved, baseline_path(now->file), now))
-        edits = baseline_edits_between(&saved, now, typed);
-    scenario_close(&saved);
+    struct stored_baseline saved;
+    stored_baseline_open(&saved, baseline_path(now->file), now);
+    const struct strs edits =
+        saved.has_scenario ? baseline_edits_between(&saved.scenario, now, typed) : (struct strs){0};
+    stored_baseline_close(&saved);
     return edits;
-}
-
-struct strs baseline_risks_to_accept(const struct scenario *now)
-{
-    struct baseline baseline = {0};
-    struct scenario saved = {0};
-    struct strs lines = {0};
-    const char *path = baseline_path(now->file);
-    if (baseline_read_stored_scenario(&saved, path, now) &&
-        baseline_open(&baseline, path, &(struct error){0}))
-        lines = list_risks(baseline_risks(&baseline, &saved, now));
-    scenario_close(&saved);
-    baseline_close(&baseline);
-    return lines;
 }
 
 const char *baseline_outdated_text(const struct baseline_check *check)

@@ -1,5 +1,4 @@
-#include "sim/study/suite/blocks.h"
-
+/* Groups the failures of a user's Raft library by cause, and prints one block for each cause. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,7 +6,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/study/suite/cause.h"
 #include "sim/study/suite/parts.h"
-#include "sim/study/suite/words.h"
+#include "sim/study/suite/report.h"
 
 enum { INDENT = 4, BRIEF_NAMES = 2 };
 
@@ -33,8 +32,6 @@ static void add_to_block(struct suite_block *block, const struct suite_case *one
         block->one = one;
         block->failure = failure;
     }
-    block->kind = block->runs && block->kind < failure->kind ? block->kind : failure->kind;
-    block->loses |= failure->loses;
     block->runs += max_u64(failure->runs, 1); /* the own seed may fail alone */
     strs_add_once(&block->scenarios, str_escaped(suite_name(one)));
     strs_add_once(&block->arguments,
@@ -44,10 +41,10 @@ static void add_to_block(struct suite_block *block, const struct suite_case *one
 static int more_serious_first(const void *a, const void *b)
 {
     const struct suite_block *x = a, *y = b;
-    if (x->loses != y->loses)
-        return x->loses ? -1 : 1;
-    if (x->kind != y->kind)
-        return x->kind < y->kind ? -1 : 1;
+    if (x->failure->loses != y->failure->loses)
+        return x->failure->loses ? -1 : 1;
+    if (x->failure->kind != y->failure->kind)
+        return x->failure->kind < y->failure->kind ? -1 : 1;
     return x->runs > y->runs ? -1 : x->runs < y->runs;
 }
 
@@ -93,7 +90,7 @@ size_t count_lines(const char *text)
 static const char *title_of(const struct suite_block *block)
 {
     return str("%s%s", suite_cause_title(block->failure->cause, block->failure->cause_name),
-               IF(block->loses, ", and data was lost"));
+               IF(block->failure->loses, ", and data was lost"));
 }
 
 /* How much of a block is printed. Each extent includes the one before. */
@@ -167,22 +164,13 @@ void suite_print_blocks(const struct suite *suite, struct suite_blocks blocks, s
 
 /* ---- JSON ---- */
 
-static cJSON *tree_of_names(struct strs names)
-{
-    cJSON *list = cJSON_CreateArray();
-    for (size_t i = 0; i < names.count; i++)
-        cJSON_AddItemToArray(list, cJSON_CreateString(names.items[i]));
-    return list;
-}
-
 cJSON *suite_blocks_to_json(const struct suite *suite, struct suite_blocks blocks)
 {
     cJSON *list = cJSON_CreateArray();
     for (const struct suite_block *block = blocks.items; block < blocks.items + blocks.count;
          block++)
         ADD_ITEM(list, OBJECT(KEY("cause", title_of(block)), KEY("runs", block->runs),
-                              KEY("scenarios", tree_of_names(block->scenarios)),
-                              KEY("accept", tree_of_names(block->arguments)),
+                              KEY("scenarios", block->scenarios), KEY("accept", block->arguments),
                               KEY("replay", suite_seed_command(suite, block->one,
                                                                block->failure->shortest.seed))));
     return list;

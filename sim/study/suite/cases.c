@@ -1,10 +1,8 @@
 #include "sim/study/suite/cases.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/sorted.h"
-#include "sim/study/baseline/baseline.h"
 
 /* Returns the name of a test case's outcome, such as "passed" or "safety broken". */
 const char *suite_kind_name(enum suite_kind kind)
@@ -59,16 +57,20 @@ uint64_t suite_first_baseline_job(const struct suite_case *one)
     return one->first_job + 1 + one->seeds;
 }
 
+uint64_t suite_first_seed(const struct suite_case *one)
+{
+    return one->swarm || one->scenario.seeds_given ? one->scenario.sweep_first : 1;
+}
+
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
 {
     if (job >= suite_first_baseline_job(one)) {
-        uint64_t seed = one->baseline->baseline.first + (job - suite_first_baseline_job(one));
+        uint64_t seed = one->baseline.baseline.first + (job - suite_first_baseline_job(one));
         return seed < one->first_shared ? seed : seed + one->shared;
     }
-    if (one->swarm)
-        return one->scenario.sweep_first + max_u64(job - one->first_job, 1) - 1;
-    uint64_t first = one->scenario.seeds_given ? one->scenario.sweep_first : 1;
-    return job == one->first_job ? one->scenario.seed : first + (job - one->first_job - 1);
+    if (job == one->first_job)
+        return one->swarm ? suite_first_seed(one) : one->scenario.seed;
+    return suite_first_seed(one) + (job - one->first_job - 1);
 }
 
 bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job)
@@ -76,29 +78,47 @@ bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job)
     return job != one->first_job && suite_seed_of(one, job) - one->first_shared < one->shared;
 }
 
-struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
-                                        enum suite_source source, const char *key)
+const char *suite_keep(struct suite_case *one, const char *text)
 {
+    if (!text)
+        return NULL;
+    paths_add(&one->kept, text);
+    return one->kept.items[one->kept.count - 1];
+}
+
+struct suite_failure *suite_add_failure(struct suite_case *one, struct suite_failure failure)
+{
+    const char **texts[] = {&failure.key, &failure.reason, &failure.detail, &failure.needs,
+                            &failure.cause_name};
+    for (size_t i = 0; i < countof(texts); i++)
+        *texts[i] = suite_keep(one, *texts[i]);
     one->failures =
-        make_room(one->failures, &one->failure_room, one->failure_count + 1, sizeof *one->failures);
-    struct suite_failure *failure = &one->failures[one->failure_count++];
-    *failure = (struct suite_failure){
-        .kind = kind, .source = source, .key = copy_text(key), .seed = UINT64_MAX};
-    return failure;
+        make_room(one->failures, &one->failure_room, one->failure_count + 1, sizeof failure);
+    one->failures[one->failure_count] = failure;
+    return &one->failures[one->failure_count++];
 }
 
-struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
-                                                const char *key)
+struct suite_failure *suite_failed_runs(struct suite_case *one, enum suite_kind kind,
+                                        const char *key, enum failure_cause cause,
+                                        const char *cause_name)
 {
-    for (uint32_t i = 0; i < one->failure_count; i++)
-        if (one->failures[i].source == SUITE_OF_RUNS && one->failures[i].kind == kind &&
-            strcmp(one->failures[i].key, key) == 0)
-            return &one->failures[i];
-    return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
+    for (uint32_t i = 0; i < one->failure_count; i++) {
+        struct suite_failure *at = &one->failures[i];
+        if (at->source == SUITE_OF_RUNS && at->kind == kind && strcmp(at->key, key) == 0 &&
+            (cause == FAILED_UNGROUPED ||
+             (at->cause == cause && strcmp(at->cause_name, cause_name) == 0)))
+            return at;
+    }
+    return suite_add_failure(one, (struct suite_failure){kind, SUITE_OF_RUNS, key, .detail = "",
+                                                         .seed = UINT64_MAX, .cause = cause,
+                                                         .cause_name = cause_name});
 }
 
-struct suite_accepted *suite_add_acceptance(struct suite *suite, const char *argument)
+struct suite_accepted *suite_acceptance(struct suite *suite, const char *argument)
 {
+    for (size_t i = 0; i < suite->acceptance_count; i++)
+        if (strcmp(suite->acceptances[i].argument, argument) == 0)
+            return &suite->acceptances[i];
     suite->acceptances = make_room(suite->acceptances, &suite->acceptance_room,
                                    suite->acceptance_count + 1, sizeof *suite->acceptances);
     suite->acceptances[suite->acceptance_count] = (struct suite_accepted){argument, 0, UINT64_MAX};
@@ -108,8 +128,7 @@ struct suite_accepted *suite_add_acceptance(struct suite *suite, const char *arg
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed)
 {
     must(id < HARM_COUNT);
-    free(one->harm[id].words);
-    one->harm[id] = (struct suite_harm){copy_text(words), seed};
+    one->harm[id] = (struct suite_harm){suite_keep(one, words), seed};
     one->harms |= 1U << id;
 }
 
@@ -161,23 +180,6 @@ bool suite_case_is_partly_checked(const struct suite_case *one)
 
 bool suite_case_has_gain_to_keep(const struct suite_case *one)
 {
-    return one->kind == SUITE_PASSED && one->save_command;
-}
-
-/* Returns a sort key that is lowest for data loss, then follows the outcome, then the harms. */
-static uint32_t severity_rank(const struct suite_case *one)
-{
-    uint32_t kind = suite_case_lost_data(one) ? 0 : 1U + one->kind;
-    return kind * (HARM_COUNT + 1U) +
-           harms_first_in_table(one->unexpected ? one->unexpected : one->harms);
-}
-
-void suite_sort(struct suite *suite)
-{
-    suite->sorted = allocate(suite->count + 1U, sizeof *suite->sorted);
-    uint32_t count = 0;
-    for (uint32_t rank = 0; count < suite->count; rank++)
-        for (uint32_t i = 0; i < suite->count; i++)
-            if (severity_rank(&suite->cases[i]) == rank)
-                suite->sorted[count++] = &suite->cases[i];
+    return one->kind == SUITE_PASSED && one->is_compared &&
+           baseline_has_gain_to_keep(&one->baseline);
 }

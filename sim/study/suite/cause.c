@@ -430,15 +430,14 @@ static const char *name_in_argument(const struct suite_case *one)
     return str_escaped(one->scenario.name ? one->scenario.name : str("%.*s", (int)size, file));
 }
 
-/* Sets *is_tested unless the argument names a scenario that does not run. */
-static bool check_argument(const struct suite *suite, const char *argument, bool *is_tested,
-                           struct error *error)
+bool suite_accept(struct suite *suite, const char *argument, struct error *error)
 {
     struct suggestion suggestion = {.word = str("%.*s", (int)strcspn(argument, ":"), argument)};
-    *is_tested = true;
     if (invariant_find(argument) ||
-        (starts_with(argument, MESSAGE_PREFIX) && argument[strlen(MESSAGE_PREFIX)]))
+        (starts_with(argument, MESSAGE_PREFIX) && argument[strlen(MESSAGE_PREFIX)])) {
+        suite_acceptance(suite, argument);
         return true;
+    }
     const struct suite_case *named = NULL;
     size_t longest = 0; /* a name may contain a colon; of equals, one that runs is meant */
     for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++) {
@@ -449,10 +448,10 @@ static bool check_argument(const struct suite *suite, const char *argument, bool
         }
         suggest_try(&suggestion, name_in_argument(one));
     }
-    if (named) {
-        *is_tested = !named->refusal;
+    if (named && !named->refusal) /* a scenario that does not run needs no acceptance */
+        suite_acceptance(suite, argument);
+    if (named)
         return check_cause_of_case(named, argument + longest, error);
-    }
     if (strchr(argument, ':'))
         return refuse(error, "--accept: this test has no scenario '%.60s'%s",
                       str_escaped(suggestion.word), suggest_hint(&suggestion).text);
@@ -460,16 +459,4 @@ static bool check_argument(const struct suite *suite, const char *argument, bool
                   "--accept: expected a safety rule (see raftsim list rules), " MESSAGE_PREFIX
                   "TEXT or SCENARIO:CAUSE, got '%.60s'",
                   str_escaped(argument));
-}
-
-bool suite_accept(struct suite *suite, const char *argument, struct error *error)
-{
-    bool is_tested;
-    if (!check_argument(suite, argument, &is_tested, error))
-        return false;
-    for (size_t i = 0; i < suite->acceptance_count; i++)
-        is_tested &= strcmp(suite->acceptances[i].argument, argument) != 0;
-    if (is_tested)
-        suite_add_acceptance(suite, argument);
-    return true;
 }

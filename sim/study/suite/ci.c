@@ -1,13 +1,11 @@
-#include "sim/study/suite/ci.h"
-
+/* Presents a suite as a table of judged cells, for the exit status and for CI. */
 #include <string.h>
 
 #include "sim/base/embedded.h"
 #include "sim/base/markdown.h"
 #include "sim/study/suite/faults.h"
-#include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
-#include "sim/study/suite/words.h"
+#include "sim/study/suite/report.h"
 
 /* Folders as packages: "scenarios.incidents" of scenarios/incidents/acks-1.json. */
 static const char *class_of(const char *file)
@@ -45,14 +43,14 @@ static struct cell cell_of_case(const struct suite *suite, const struct suite_ca
                         suite_case_judgement(suite, one),
                         .title = suite_name(one),
                         .brief = one->refusal ? one->refusal
-                                 : improved   ? one->change_words
-                                              : suite_outcome_reason(one),
+                                 : improved   ? suite_describe_change(one)
+                                              : suite_outcome_of(one).reason,
                         .changed = improved,
                         .kind = suite_outcome_name(one),
                         .detail = suite_kind_fails(one->kind) ? suite_detail(suite, one) : "",
                         .class = class,
                         .file = one->scenario.file,
-                        .line = suite_failure_line(one),
+                        .line = one->failure_count ? one->failures->line : 0,
                         .work_ns = one->work_ns};
     if (cell.grade == GRADE_SKIPPED)
         cell.judgement.reason = one->kind == SUITE_SKIPPED ? str("skipped: %s", one->refusal)
@@ -74,13 +72,20 @@ static void add_harms(struct junit *junit, const struct suite *suite, enum harm_
 
 static void add_properties(const struct suite *suite, struct junit *junit)
 {
-    for (uint32_t i = 0; i < suite->count; i++)
-        junit_add_objectives(junit, suite->cases[i].scenario.file, &suite->cases[i].objectives);
     uint32_t outweighed = 0;
-    for (uint32_t i = 0; i < suite->count; i++)
+    for (uint32_t i = 0; i < suite->count; i++) {
+        junit_add_objectives(junit, suite->cases[i].scenario.file, &suite->cases[i].objectives);
         outweighed |= suite->cases[i].outweighed;
+    }
     for (uint32_t left = HARMS_ALL; left;)
         add_harms(junit, suite, harms_pop_most_serious(&left, outweighed));
+}
+
+/* Returns true if a warning's details say more than the case's verdict. */
+static bool has_explained_warning(const struct suite_case *one)
+{
+    return one->baseline.change.veto.count || one->baseline.upgrade.count ||
+           suite_case_has_open_cluster(one);
 }
 
 static void add_output(const struct suite *suite, struct text *lines)
@@ -92,8 +97,7 @@ static void add_output(const struct suite *suite, struct text *lines)
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = suite->sorted[i];
         if (suite_kind_passes(one->kind) &&
-            (one->harms || one->veto || one->upgrade || suite_case_has_open_cluster(one) ||
-             suite_scenario_with_notes(one)))
+            (one->harms || has_explained_warning(one) || suite_scenario_with_notes(one)))
             text_add(lines, "%s\n%s", suite_case_line(suite, one), suite_detail(suite, one));
     }
 }
@@ -108,32 +112,20 @@ struct study_table suite_table(const struct suite *suite)
     return table;
 }
 
-struct head suite_summary_head(const struct overview *overview)
-{
-    struct head head = suite_head(overview->suite, overview->judgement, DOC_MARKDOWN);
-    findings_add_caveat(&head.findings, overview_caveats(overview->suite));
-    return head;
-}
-
 void suite_print_summary_details(const void *of, struct doc *doc)
 {
     enum { ROWS_MAX = 600 };
     const struct overview *overview = of;
     const struct suite *suite = overview->suite;
-    table_print(&overview->table, 0, min_u64(suite->count, ROWS_MAX), doc);
-    DOC_SAY(doc, IF(suite->count > ROWS_MAX, "The page has no room for %u more results.",
-                    suite->count - ROWS_MAX));
-    overview_print_legend(overview, doc);
-    if (suite->count > 1)
-        suite_objectives_table(suite, doc);
+    overview_print_table(overview, ROWS_MAX, doc);
+    suite_objectives_table(suite, doc);
     suite_print_notes(suite, doc);
     suite_default_limits(suite, doc);
     suite_faults_print_tables(suite, doc);
     DOC_SAY(doc, str("%s, raftsim " RAFTSIM_VERSION ".", str_counted(suite->ended, "run")));
     for (size_t i = 0; i < overview->noted; i++) {
         const struct suite_case *one = suite->sorted[i];
-        if (!suite_kind_fails(one->kind) && !one->veto && !one->upgrade &&
-            !suite_case_has_open_cluster(one))
+        if (!suite_kind_fails(one->kind) && !has_explained_warning(one))
             continue;
         doc_print(doc, "\n<pre>\n");
         markdown_escape_pre(doc_text(doc),

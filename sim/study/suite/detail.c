@@ -1,5 +1,4 @@
-/* Words about one run that failed: where in the plan it says what it should have been, what it was,
- * and the commands that show it again. */
+/* Describes one failed run: what the scenario expected, what happened, and how to replay it. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -11,22 +10,19 @@
 #include "sim/show/terminal/page.h"
 #include "sim/study/suite/parts.h"
 
-enum { COLUMNS = 80, MISSED_SHOWN = 3, CANDIDATES_SHOWN = 3 };
-
-struct report suite_report(const struct suite *suite, const struct run *run,
-                           const struct evidence *evidence)
-{
-    return (struct report){.run = run,
-                           .evidence = evidence,
-                           .program = suite->program,
-                           .settings = suite->settings,
-                           .flags = "",
-                           .columns = COLUMNS};
-}
+enum { MISSED_SHOWN = 3, CANDIDATES_SHOWN = 3 };
 
 void suite_command_line(const char *label, const char *command, struct doc *doc)
 {
     DOC_COMMAND(doc, command, .label = str("    %s", label), .indent = SUITE_COMMAND_COLUMN);
+}
+
+const char *suite_again_text(const char *remark, const char *command)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    DOC_SAY(&doc, remark, .indent = 4);
+    suite_command_line("again", command, &doc);
+    return str_take(doc_text(&doc));
 }
 
 const char *suite_place(const struct scenario *scenario, const struct place *place)
@@ -37,33 +33,22 @@ const char *suite_place(const struct scenario *scenario, const struct place *pla
 
 /* ---- an expectation ---- */
 
-static bool is_missed(const struct expectation_result *finding)
+void suite_write_check(const struct suite_case *one, const char *key,
+                       const struct expectation_result *check, bool is_reason, struct doc *doc)
 {
-    return !finding->held && !finding->unchecked;
-}
-
-void suite_write_finding(const struct expectation_result *finding, struct doc *doc)
-{
-    const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
-    const char *outcome =
-        finding->runs_needed
-            ? str("needs %s to check %s", str_counted(finding->runs_needed, "run"), wanted)
-            : str("wanted %s, got %s", wanted, finding->got_text);
-    doc_print(doc, "    %s", finding->expectation->text);
-    doc_item(doc, 8, 3, outcome);
-    doc_print(doc, "\n");
-}
-
-/* A schedule of the swarm has no file to point to. */
-static void write_missed(const struct suite_case *one, const struct expectation_result *finding,
-                         bool is_reason, struct doc *doc)
-{
-    if (!one->swarm)
-        doc_print(doc, "    %s  $.expect\n",
-                  suite_place(&one->scenario, &finding->expectation->place));
-    if (!is_reason)
-        suite_write_finding(finding, doc);
-    suggest_objectives_if_no_failover(finding, 1, doc);
+    const char *wanted = check->bound ? check->bound->text : check->expectation->word;
+    if (!one->swarm) /* it has no file to point to */
+        doc_print(doc, "    %s  $.%s\n", suite_place(&one->scenario, &check->expectation->place),
+                  key);
+    if (!is_reason) {
+        doc_print(doc, "    %s", check->expectation->text);
+        doc_item(doc, 8, 3,
+                 check->runs_needed
+                     ? str("needs %s to check %s", str_counted(check->runs_needed, "run"), wanted)
+                     : str("wanted %s, got %s", wanted, check->got_text));
+        doc_print(doc, "\n");
+    }
+    suggest_objectives_if_no_failover(check, 1, doc);
 }
 
 /* The slowest of the episodes that the metric is about. */
@@ -116,10 +101,10 @@ static void write_all_missed(const struct suite_case *one, const struct page *pa
 {
     const struct run *run = page->report->run;
     uint32_t shown = 1;
-    write_missed(one, first, true, page->doc);
+    suite_write_check(one, "expect", first, true, page->doc);
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
-        if (is_missed(&run->findings[i]) && &run->findings[i] != first) {
-            write_missed(one, &run->findings[i], false, page->doc);
+        if (!run->findings[i].held && !run->findings[i].unchecked && &run->findings[i] != first) {
+            suite_write_check(one, "expect", &run->findings[i], false, page->doc);
             shown++;
         }
     if (run->missed_count > shown)
@@ -143,9 +128,9 @@ static void write_harms(const struct page *page)
             .indent = 4);
 }
 
-/* ---- an item that hit nothing, or a limit ---- */
+/* ---- an item that matched no target ---- */
 
-/* Who had which role when the run ended. */
+/* Lists the roles of the nodes at the end of the run. */
 static const char *describe_roles(const struct page *page)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
@@ -169,14 +154,12 @@ static const char *describe_roles(const struct page *page)
            node_names_or_count(page->scenario, &stopped, 30)));
 }
 
-static void write_undecided(const struct page *page)
+static void write_missed_target(const struct page *page)
 {
     const struct run *run = page->report->run;
-    if (run->end == RUN_MISSED_TARGET) {
-        const struct place *place = &run->scenario->items[run->cluster->missed_item - 1].place;
-        doc_print(page->doc, "    %s\n", suite_place(run->scenario, place));
-        DOC_SAY(page->doc, describe_roles(page), .indent = 4);
-    }
+    const struct place *place = &run->scenario->items[run->cluster->missed_item - 1].place;
+    doc_print(page->doc, "    %s\n", suite_place(run->scenario, place));
+    DOC_SAY(page->doc, describe_roles(page), .indent = 4);
 }
 
 /* ---- the commands ---- */
@@ -210,9 +193,9 @@ static void write_commands(const struct failed_run *failed, const struct page *p
     lenient.settings = &suite->lenient;
     const char *explain = str("%s --seed %" PRIu64, report_command(&lenient, "explain"), run->seed);
     suite_command_line("again", again, page->doc);
-    if (run->verdict == VERDICT_SAFETY && suite->can_shrink)
+    if (run->verdict == VERDICT_SAFETY)
         suite_command_line("shrink", JOIN("; ", save, shrink_command(page)), page->doc);
-    if (suite->can_explain && !varies)
+    if (!varies)
         suite_command_line("why", JOIN("; ", save, explain), page->doc);
 }
 
@@ -228,8 +211,9 @@ static void write_end_state(const struct failed_run *failed, uint32_t candidates
             DOC_SAY(doc, line->text, .label = str("    %s", line->label), .indent = 8);
 }
 
-void suite_write_failure(const struct failed_run *failed, struct doc *doc)
+const char *suite_describe_failure(const struct failed_run *failed)
 {
+    struct doc lines = {.columns = COLUMNS_USUAL}, *doc = &lines;
     const struct run *run = failed->report->run;
     const struct run_cause *cause = failed->cause;
     const struct page page = {failed->report, run->scenario, doc,
@@ -245,15 +229,17 @@ void suite_write_failure(const struct failed_run *failed, struct doc *doc)
         write_harms(&page);
     else if (cause->kind == SUITE_EXPECTATION && cause->check)
         write_all_missed(failed->one, &page, cause->check);
-    else if (cause->kind == SUITE_UNDECIDED)
-        write_undecided(&page);
+    else if (cause->kind == SUITE_UNDECIDED && run->end == RUN_MISSED_TARGET)
+        write_missed_target(&page);
     write_end_state(failed, CANDIDATES_SHOWN, doc);
     page_user_log(&page);
     write_commands(failed, &page);
+    return str_take(doc_text(doc));
 }
 
-void suite_write_failure_briefly(const struct failed_run *failed, struct doc *doc)
+const char *suite_describe_failure_briefly(const struct failed_run *failed)
 {
+    struct doc lines = {.columns = COLUMNS_USUAL}, *doc = &lines;
     const struct run *run = failed->report->run;
     const struct silent_node silence = silent_node_find(run->silence, run->cluster);
     if (failed->cause->type == FAILED_RULE)
@@ -266,4 +252,5 @@ void suite_write_failure_briefly(const struct failed_run *failed, struct doc *do
     if (failed->cause->type == FAILED_NO_LEADER)
         write_end_state(failed, END_KIND_CANDIDATES, doc);
     suite_command_line("again", replay_command(failed), doc);
+    return str_take(doc_text(doc));
 }

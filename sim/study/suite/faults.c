@@ -9,14 +9,6 @@
 #include "sim/study/change/exercise.h"
 #include "sim/study/suite/parts.h"
 
-void suite_faults_note(struct suite_case *one)
-{
-    if (!one->gated->is_real_system || !baseline_cluster_may_differ(one->baseline))
-        return;
-    one->saved_cluster = allocate(1, sizeof *one->saved_cluster);
-    *one->saved_cluster = baseline_saved_cluster(one->baseline);
-}
-
 /* ---- the two clusters ---- */
 
 static bool describe_sides(struct cluster_change *change, const struct suite *suite,
@@ -25,8 +17,8 @@ static bool describe_sides(struct cluster_change *change, const struct suite *su
     struct described_cluster *saved = &change->sides[0], *now = &change->sides[1];
     const char *file = one->scenario.file;
     struct error error;
-    describe_cluster(now, one->gated, one->gated->deployed_shape);
-    bool ok = describe_saved_cluster(saved, one->saved_cluster, file, &error) &&
+    describe_cluster(now, &one->gated, one->gated.deployed_shape);
+    bool ok = describe_saved_cluster(saved, &one->baseline, &error) &&
               (!saved->spec.brokers == !now->spec.brokers ||
                refuse(&error, "only one of the two clusters has brokers"));
     if (!ok) {
@@ -118,8 +110,7 @@ static void judge_change_of_cluster(struct cluster_change *change)
     change->reason = with_full_stop(fault_comparison_judgement(all).reason);
 }
 
-static void compare_sides_under_faults(struct cluster_change *change, const struct suite *suite,
-                                       uint32_t workers)
+static void compare_sides_under_faults(struct cluster_change *change, const struct suite *suite)
 {
     static const struct settings no_changes = {0};
     static const struct selection all_faults = {0};
@@ -130,7 +121,7 @@ static void compare_sides_under_faults(struct cluster_change *change, const stru
         all->shapes[side] = change->sides[side].shape;
     }
     all->request =
-        (struct standard_request){suite->program, &no_changes, &all_faults, .jobs = workers,
+        (struct standard_request){suite->program, &no_changes, &all_faults, .jobs = suite->workers,
                                   .stability.stall_ns = suite->stall_ns};
     all->overrides_of_a = &no_changes;
     all->tolerance = suite->tolerance;
@@ -151,24 +142,18 @@ static void compare_sides_under_faults(struct cluster_change *change, const stru
 }
 
 /* A comparison that could not be made is undecided. */
-static void add_failure(struct suite_case *one)
+static void add_failure(const struct suite *suite, struct suite_case *one)
 {
     const struct fault_comparison *all = one->cluster_change->comparison;
     const struct compared_fault *leading = all ? all->leading : NULL;
-    enum suite_kind kind = !all ? SUITE_UNDECIDED : all->crashed ? SUITE_FAULT : SUITE_WORSE;
-    struct suite_failure *failure = suite_add_failure(
-        one, kind, SUITE_OF_FAULTS, leading ? leading->b->fault.name : STANDARD_FAULTS_NAME);
-    failure->reason = copy_text(cluster_change_text(one->cluster_change));
-    failure->subject = fault_result_subject(leading);
-    failure->detail = cluster_change_detail(one);
-}
-
-/* A baseline's check that still waits may lack only a run that exercises a changed setting. */
-static void report_exercised_settings(struct suite_case *one)
-{
-    const struct fault_comparison *all = one->cluster_change->comparison;
-    if (one->baseline && all->complete && one->cluster_change->result != CLUSTER_UNDECIDED)
-        mark_settings_tested(one->baseline->runs, NOW, &one->baseline->change.unexercised);
+    suite_add_failure(one,
+                      (struct suite_failure){
+                          !all           ? SUITE_UNDECIDED
+                          : all->crashed ? SUITE_FAULT
+                                         : SUITE_WORSE,
+                          SUITE_OF_FAULTS, leading ? leading->b->fault.name : STANDARD_FAULTS_NAME,
+                          cluster_change_text(one->cluster_change), fault_result_subject(leading),
+                          .detail = cluster_change_detail(suite, one), .seed = UINT64_MAX});
 }
 
 static uint64_t count_runs(const struct fault_comparison *all)
@@ -179,11 +164,11 @@ static uint64_t count_runs(const struct fault_comparison *all)
     return runs;
 }
 
-void suite_faults_run(struct suite *suite, uint32_t workers)
+void suite_faults_run(struct suite *suite)
 {
     struct suite_case *const end = suite->cases + suite->count;
     for (struct suite_case *one = suite->cases; !suite->skips_faults && one < end; one++) {
-        if (!one->saved_cluster)
+        if (!one->cluster_may_differ)
             continue;
         struct cluster_change *change = find_or_add_change(suite, one);
         strs_add(&change->scenarios, str_escaped(suite_name(one)));
@@ -193,30 +178,25 @@ void suite_faults_run(struct suite *suite, uint32_t workers)
         if (!change->reason && interrupt_signal())
             change->reason = "The test was interrupted.";
         else if (!change->reason)
-            compare_sides_under_faults(change, suite, workers);
+            compare_sides_under_faults(change, suite);
     for (struct suite_case *one = suite->cases; one < end; one++) {
         const struct cluster_change *change = one->cluster_change;
         if (suite_case_has_open_cluster(one) && !change->comparison && !interrupt_signal())
-            add_failure(one);
+            add_failure(suite, one);
         if (!change || !change->comparison)
             continue;
-        report_exercised_settings(one);
-        if (one == change->first) {
-            suite->jobs += count_runs(change->comparison);
+        /* A baseline's check that still waits may lack only a run that exercises a setting. */
+        if (!one->over && change->comparison->complete && change->result != CLUSTER_UNDECIDED)
+            mark_settings_tested(one->baseline.runs, NOW, &one->baseline.change.unexercised);
+        if (one == change->first)
             suite->ended += count_runs(change->comparison);
-        }
         if (change->result == CLUSTER_WORSE || change->comparison->crashed)
-            add_failure(one);
+            add_failure(suite, one);
     }
 }
 
 void suite_faults_close(struct suite *suite)
 {
-    for (struct suite_case *one = suite->cases; one != suite->cases + suite->count; one++) {
-        if (one->saved_cluster)
-            saved_cluster_close(one->saved_cluster);
-        free(one->saved_cluster);
-    }
     for (struct cluster_change *change = suite->cluster_changes, *next; change; change = next) {
         next = change->next;
         cluster_change_free(change);

@@ -25,11 +25,9 @@ struct cluster_change {
     struct fault_comparison *comparison; /* NULL if the faults could not run */
 };
 
-/* Keeps the saved cluster if it may differ. Call it while the case's baseline is open. */
-void suite_faults_note(struct suite_case *one);
 /* Runs the comparisons, and adds a failure to each case whose cluster became worse. Call it
  * before the waiting baseline checks end, because its runs exercise the changed settings too. */
-void suite_faults_run(struct suite *suite, uint32_t workers);
+void suite_faults_run(struct suite *suite);
 void suite_faults_close(struct suite *suite);
 
 /* Returns true if the case's most serious failure is under the standard faults. */
@@ -47,8 +45,8 @@ static inline bool suite_case_has_open_cluster(const struct suite_case *one)
 
 /* Returns a clause on the result, for the verdict of a case. */
 const char *cluster_change_text(const struct cluster_change *change);
-/* Returns the lines below a case's verdict. The caller frees them. */
-char *cluster_change_detail(const struct suite_case *one);
+/* Returns the lines below a case's verdict. */
+const char *cluster_change_detail(const struct suite *suite, const struct suite_case *one);
 /* Returns a sentence for each comparison, and for those that were skipped. */
 const char *suite_faults_describe(const struct suite *suite);
 /* Prints the table of each comparison. */

@@ -69,7 +69,7 @@ const char *cluster_change_text(const struct cluster_change *change)
     return str("%s, such as \"%s\"", text, all->leading->b->fault.title);
 }
 
-char *cluster_change_detail(const struct suite_case *one)
+const char *cluster_change_detail(const struct suite *suite, const struct suite_case *one)
 {
     const struct cluster_change *change = one->cluster_change;
     const struct fault_comparison *all = change->comparison;
@@ -84,8 +84,8 @@ char *cluster_change_detail(const struct suite_case *one)
         if (all && all->leading)
             suite_command_line("why", compared_fault_command(all, all->leading), &doc);
     }
-    suite_command_line("accept", one->accept_command, &doc);
-    return doc_take(&doc);
+    suite_command_line("accept", suite_save_command(suite, one), &doc);
+    return str_take(doc_text(&doc));
 }
 
 static const char *describe_change(const struct cluster_change *change)
@@ -102,7 +102,7 @@ const char *suite_faults_describe(const struct suite *suite)
         if (change->result != CLUSTER_UNCHANGED)
             strs_add(&sentences, describe_change(change));
     for (uint32_t i = 0; suite->skips_faults && i < suite->count; i++)
-        if (suite->cases[i].saved_cluster)
+        if (suite->cases[i].cluster_may_differ)
             strs_add_once(&sentences, "Skipped on request: the standard faults.");
     return strs_join(sentences, " ");
 }

@@ -60,17 +60,9 @@ static bool check_no_orphan_baseline(const char *name, struct error *error)
         for (size_t k = 0; k < countof(endings); k++) {
             const char *path = str("%s%s%s.baseline", folders[i], name, endings[k]);
             if (is_baseline(path))
-                return refuse(error, "%s", suite_orphan_advice(path).text);
+                return refuse(error, "%s", suite_orphan_advice(path));
         }
     return true;
-}
-
-static bool refuse_empty_folder(const struct suite_files *files, struct error *error)
-{
-    struct error why =
-        files->orphans.count ? suite_orphan_advice(files->orphans.items[0]) : (struct error){0};
-    return refuse(error, "%.300s: no scenario (*.json, *.yaml) in this folder%s%s", files->path,
-                  *why.text ? "; " : "", why.text);
 }
 
 bool suite_files_open(struct suite_files *files, struct error *error)
@@ -87,7 +79,9 @@ bool suite_files_open(struct suite_files *files, struct error *error)
     else if (!list_folder_scenarios(files->path, files->settings, &files->scenarios, error))
         return false;
     find_orphan_baselines(files);
-    return files->scenarios.count > 0 || refuse_empty_folder(files, error);
+    return files->scenarios.count > 0 ||
+           refuse(error, "%.300s: no scenario (*.json, *.yaml) in this folder%s", files->path,
+                  IF(files->orphans.count, "; %s", suite_orphan_advice(files->orphans.items[0])));
 }
 
 void suite_files_close(struct suite_files *files)
@@ -97,12 +91,9 @@ void suite_files_close(struct suite_files *files)
     paths_close(&files->orphans);
 }
 
-struct error suite_orphan_advice(const char *baseline)
+const char *suite_orphan_advice(const char *baseline)
 {
-    struct error sentence;
-    refuse(&sentence,
-           "the baseline %.200s has no scenario; restore the scenario, rename the baseline to "
-           "match it (NAME.baseline or NAME.yaml.baseline), or delete the baseline",
-           baseline);
-    return sentence;
+    return str("the baseline %.200s has no scenario; restore the scenario, rename the baseline to "
+               "match it (NAME.baseline or NAME.yaml.baseline), or delete the baseline",
+               str_escaped(baseline));
 }

@@ -28,6 +28,6 @@ bool suite_files_open(struct suite_files *files, struct error *error);
 void suite_files_close(struct suite_files *files);
 
 /* Returns a sentence that says what to do about a baseline without a scenario. */
-struct error suite_orphan_advice(const char *baseline);
+const char *suite_orphan_advice(const char *baseline);
 
 #endif

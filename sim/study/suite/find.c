@@ -11,6 +11,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/output.h"
 #include "sim/study/sides/runs.h"
+#include "sim/study/suite/cause.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/files.h"
 #include "sim/study/suite/suite.h"
@@ -42,7 +43,7 @@ static struct suite_case *add_case(struct suite *suite)
 static void set_aside(struct suite_case *one, const char *path, enum suite_kind kind,
                       const char *why)
 {
-    one->refusal = copy_text(why);
+    one->refusal = suite_keep(one, why);
     one->kind = kind;
     one->over = true;
     bool has_name = one->scenario.name && strcmp(path, SUITE_SWARM) != 0;
@@ -103,18 +104,22 @@ static void limit_seeds(const struct settings *settings, struct scenario *scenar
     scenario->sweep_last = min_u64(scenario->sweep_last, scenario->sweep_first + most - 1);
 }
 
+static struct settings settings_without(const struct settings *settings, const char *key)
+{
+    struct strs kept = {0};
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (!setting_has_key(settings->items[i], key))
+            strs_add(&kept, settings->items[i]);
+    return (struct settings){(uint32_t)kept.count, kept.items};
+}
+
 /* Returns true if the file has no mistake once "--set cluster.nodes" is left out. */
 static bool is_valid_at_own_size(const char *path, const struct settings *settings)
 {
-    struct strs kept = {0};
+    const struct settings kept = settings_without(settings, "cluster.nodes");
     struct scenario scenario;
-    struct error error;
-    for (uint32_t i = 0; i < settings->count; i++)
-        if (!setting_has_key(settings->items[i], "cluster.nodes"))
-            strs_add(&kept, settings->items[i]);
-    bool valid = variant_read(&scenario, path, NULL,
-                              &(struct settings){(uint32_t)kept.count, kept.items}, &error) ||
-                 scenario.unsupported[0];
+    bool valid =
+        variant_read(&scenario, path, NULL, &kept, &(struct error){0}) || scenario.unsupported[0];
     scenario_close(&scenario);
     return valid && kept.count < settings->count;
 }
@@ -122,9 +127,8 @@ static bool is_valid_at_own_size(const char *path, const struct settings *settin
 /* Returns true if "--set cluster.nodes" leaves no spare node for a required replacement. */
 static bool lacks_spare_node(const struct scenario *scenario, const struct settings *settings)
 {
-    bool resized = false, replaces = false;
-    for (uint32_t i = 0; i < settings->count; i++)
-        resized |= setting_has_key(settings->items[i], "cluster.nodes");
+    bool resized = settings_without(settings, "cluster.nodes").count < settings->count;
+    bool replaces = false;
     for (uint32_t i = 0; i < scenario->item_count; i++)
         replaces |= !scenario->items[i].optional &&
                     action_does(scenario->items[i].action, EFFECT(ADDS_MEMBER)) &&
@@ -152,7 +156,7 @@ static void add_file(struct suite *suite, const char *path, bool in_folder, bool
         struct text errors = {0};
         if (!skips)
             scenario_errors(scenario, &error, &errors);
-        one->errors = errors.data;
+        one->errors = errors.count ? suite_keep(one, str_take(&errors)) : NULL;
         set_aside(one, path, skips ? SUITE_SKIPPED : SUITE_REFUSED,
                   one->unsuited ? str("it is invalid with this cluster.nodes: %s", error.text)
                   : skips       ? scenario->unsupported
@@ -169,7 +173,7 @@ static void add_file(struct suite *suite, const char *path, bool in_folder, bool
         set_aside(one, path, SUITE_REFUSED, golden.refusal);
         return;
     }
-    one->golden_warning = golden.warning ? copy_text(golden.warning) : NULL;
+    one->golden_warning = suite_keep(one, golden.warning);
     if (suite->runs > 0) {
         scenario->seeds_given = true;
         scenario->sweep_first = suite->first_seed;
@@ -200,7 +204,7 @@ static void add_orphans(struct suite *suite, const struct paths *baselines)
         if (case_of(suite, baselines->items[i]))
             continue;
         struct suite_case *one = add_case(suite);
-        set_aside(one, baselines->items[i], kind, suite_orphan_advice(baselines->items[i]).text);
+        set_aside(one, baselines->items[i], kind, suite_orphan_advice(baselines->items[i]));
         one->left_out = true;
     }
 }
@@ -238,15 +242,7 @@ static bool add_operand(struct suite *suite, const char *operand, bool by_name, 
     return found;
 }
 
-bool suite_add(struct suite *suite, const char *path, struct error *error)
-{
-    if (strcmp(path, SUITE_SWARM) != 0 || access(path, F_OK) == 0)
-        return add_operand(suite, path, false, error);
-    add_swarm(suite, false);
-    return true;
-}
-
-bool suite_add_default(struct suite *suite, struct error *error)
+static bool add_default(struct suite *suite, struct error *error)
 {
     if (settings_elector(suite->settings))
         return add_operand(suite, "elector", true, error);
@@ -269,7 +265,9 @@ static void add_names(const struct suite_case *one, struct paths *names)
         *dot = '\0';
 }
 
-bool suite_select(struct suite *suite, const struct selection *selection, struct error *error)
+/* Fails if a pattern matches no scenario, or if no scenario is left. */
+static bool select_cases(struct suite *suite, const struct selection *selection,
+                         struct error *error)
 {
     struct paths names = {0};
     for (uint32_t i = 0; i < suite->count; i++)
@@ -285,11 +283,39 @@ bool suite_select(struct suite *suite, const struct selection *selection, struct
         if (!why)
             continue;
         const char *path = str("%s", one->scenario.file);
-        free(one->refusal);
-        free(one->errors);
-        *one = (struct suite_case){.scenario = one->scenario, .deselected = true};
+        *one = (struct suite_case){one->kept, one->scenario, .deselected = true};
         set_aside(one, path, SUITE_SKIPPED, why);
     }
     paths_close(&names);
-    return known;
+    return known && (suite_count(suite, SUITE_SKIPPED) < suite->count ||
+                     refuse(error, "every scenario would be skipped: %s", suite->cases[0].refusal));
+}
+
+/* Adds the file to the case's name if another case has the same name. */
+static void qualify_name(const struct suite *suite, struct suite_case *one)
+{
+    const char *name = suite_plain_name(one);
+    for (uint32_t i = 0; i < suite->count && !one->qualified; i++)
+        if (&suite->cases[i] != one && strcmp(suite_plain_name(&suite->cases[i]), name) == 0)
+            one->qualified = suite_keep(one, str("%s (%s)", name, one->scenario.file));
+}
+
+bool suite_open(struct suite *suite, struct strs operands, const struct selection *selection,
+                struct strs accepted, struct error *error)
+{
+    const struct settings *settings = suite->settings;
+    suite->lenient =
+        settings_are_strict(settings) ? settings_without(settings, STRICT_KEY) : *settings;
+    bool ok = operands.count || add_default(suite, error);
+    for (size_t i = 0; ok && i < operands.count; i++)
+        if (strcmp(operands.items[i], SUITE_SWARM) == 0 && access(SUITE_SWARM, F_OK) != 0)
+            add_swarm(suite, false);
+        else
+            ok = add_operand(suite, operands.items[i], false, error);
+    ok = ok && select_cases(suite, selection, error);
+    for (uint32_t i = 0; ok && i < suite->count; i++)
+        qualify_name(suite, &suite->cases[i]);
+    for (size_t i = 0; ok && i < accepted.count; i++)
+        ok = suite_accept(suite, accepted.items[i], error);
+    return ok;
 }

@@ -1,5 +1,4 @@
-/* A run that is not the one that was accepted: where they part, as far as a golden's summary of
- * episodes and terms shows. */
+/* Compares a run with the accepted one, and shows where their summaries first differ. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,19 +19,10 @@ static const char *line_of(const char *text, uint32_t number)
                          : "nothing";
 }
 
-static uint32_t line_count(const char *text)
-{
-    uint32_t count = 0;
-    for (; *text; text++)
-        count += *text == '\n';
-    return count;
-}
-
 /* What happened comes before the line that counts it. */
 static void write_difference(const char *accepted, const char *now, struct doc *doc)
 {
-    uint32_t lines = line_count(accepted), lines_now = line_count(now);
-    lines = lines > lines_now ? lines : lines_now;
+    size_t lines = max_u64(count_lines(accepted), count_lines(now));
     for (uint32_t i = 1; i < lines; i++) {
         uint32_t number = i + 1 < lines ? i + 1 : HEAD_LINES - 1;
         const char *before = line_of(accepted, number), *after = line_of(now, number);
@@ -45,19 +35,14 @@ static void write_difference(const char *accepted, const char *now, struct doc *
     doc_print(doc, "    The summaries are identical, so only messages or disk writes changed.\n");
 }
 
-static bool is_builds_own(const struct suite *suite, const char *file)
-{
-    return strcmp(suite->program, "build/raftsim") == 0 && strncmp(file, "scenarios/", 10) == 0;
-}
-
 /* How to see all of the difference, and how to accept it. */
-static void write_commands(const struct suite *suite, const struct report *report, const char *path,
-                           struct doc *doc)
+static void write_commands(const struct report *report, const char *path, struct doc *doc)
 {
     const char *golden = str("%s --format golden", report_command(report, "run"));
-    const char *accept = is_builds_own(suite, report->run->scenario->file)
-                             ? "make bless   (then read its diff)"
-                             : str("%s > %s", golden, str_shell(path));
+    bool is_shipped = strcmp(report->program, "build/raftsim") == 0 &&
+                      starts_with(report->run->scenario->file, "scenarios/");
+    const char *accept =
+        is_shipped ? "make bless   (then read its diff)" : str("%s > %s", golden, str_shell(path));
     suite_command_line("diff", str("%s | diff %s -", golden, str_shell(path)), doc);
     suite_command_line("accept", accept, doc);
 }
@@ -76,9 +61,12 @@ static void note_other_version(const char *accepted, struct doc *doc)
                 .indent = 4);
 }
 
-void suite_write_change(const struct suite *suite, const struct report *report,
-                        const struct golden *golden, struct doc *doc)
+struct suite_finding suite_compare_with_golden(const struct report *report)
 {
+    const struct golden golden = golden_read(report->run->scenario, report->settings);
+    if (!golden.applies || golden.trace_hash == report->run->trace_hash)
+        return (struct suite_finding){.kind = SUITE_PASSED};
+    struct doc lines = {.columns = COLUMNS_USUAL}, *doc = &lines;
     char *now = NULL;
     size_t size = 0;
     FILE *stream = open_memstream(&now, &size);
@@ -90,9 +78,13 @@ void suite_write_change(const struct suite *suite, const struct report *report,
         doc,
         "    All checks passed, but this run differs from the accepted run:\n    trace %016" PRIx64
         " does not match %s\n",
-        report->run->trace_hash, golden->path);
-    note_other_version(golden->text, doc);
-    write_difference(golden->text, now, doc);
-    write_commands(suite, report, golden->path, doc);
+        report->run->trace_hash, golden.path);
+    note_other_version(golden.text, doc);
+    write_difference(golden.text, now, doc);
+    write_commands(report, golden.path, doc);
     free(now);
+    return (struct suite_finding){
+        SUITE_CHANGED, .described = true,
+        .texts = {[FINDING_REASON] = "the run differs from its saved trace hash",
+                  [FINDING_DETAIL] = str_take(doc_text(doc))}};
 }

@@ -1,5 +1,4 @@
-#include "sim/study/suite/head.h"
-
+/* Fills the head of a test suite, and of each of its cases. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -10,33 +9,26 @@
 #include "sim/show/fault_words.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/terminal/page.h"
-#include "sim/study/baseline/baseline.h"
-#include "sim/study/suite/blocks.h"
 #include "sim/study/suite/faults.h"
-#include "sim/study/suite/judgement.h"
 #include "sim/study/suite/parts.h"
-#include "sim/study/suite/words.h"
+#include "sim/study/suite/report.h"
 
 enum { OTHER_FAILURES_MAX = 2 };
 
 /* ---- one case ---- */
 
-bool suite_case_improved(const struct suite_case *one)
-{
-    bool is_refuted = one->cluster_change && one->cluster_change->result == CLUSTER_WORSE;
-    return !is_refuted && one->change_words && strcmp(one->change, rating_name(RATING_BETTER)) == 0;
-}
-
 static struct findings case_findings(const struct suite_case *one)
 {
     struct findings findings = {0};
-    findings_add_caveat(&findings, IF(suite_case_improved(one), "better than the %s: %s",
-                                      one->compared_with, one->change_words));
+    findings_add_caveat(&findings,
+                        IF(suite_case_improved(one), "better than the %s: %s",
+                           baseline_side_name(&one->baseline, one->baseline.before).label,
+                           suite_describe_change(one)));
     if (one->kind != SUITE_OVERTAKEN)
         findings_add_caveat(&findings, overtaken_fault_warning(&one->objectives));
     findings_add_caveat(&findings, clients_slow_request_text(&one->results, &one->objectives));
     if (one->kind == SUITE_AMBER)
-        findings_add_caveat(&findings, IF(one->missed_elsewhere, "%s", one->missed_elsewhere));
+        findings_add_caveat(&findings, one->missed_elsewhere);
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
     named |= one->seeds ? 0 : one->stated;
     bool is_about_own_run = !one->seeds || (one->failure_count && one->failures[0].own);
@@ -80,7 +72,7 @@ struct head suite_case_head(const struct suite *suite, const struct suite_case *
         head.command = suite_replay_command(suite, one);
         head.command_label = "again";
     } else if (suite_case_has_gain_to_keep(one)) {
-        head.command = one->save_command;
+        head.command = suite_save_command(suite, one);
         head.command_label = "save";
     }
     return head;

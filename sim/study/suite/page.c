@@ -1,25 +1,15 @@
-#include "sim/study/suite/page.h"
-
+/* Prints a suite's results for the terminal. */
 #include <string.h>
 
 #include "sim/scenario/settings.h"
 #include "sim/show/grid.h"
-#include "sim/study/suite/blocks.h"
 #include "sim/study/suite/cause.h"
 #include "sim/study/suite/faults.h"
-#include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
-#include "sim/study/suite/smallest.h"
+#include "sim/study/suite/report.h"
 #include "sim/study/suite/swarm.h"
-#include "sim/study/suite/words.h"
 
 enum { PAGE_LINES = 80, LOSSES_NAMED = 3 };
-
-static void print_skipped(const struct suite_case *one, struct doc *doc)
-{
-    DOC_SAY(doc, str("%s: %s", str_escaped(path_basename(one->scenario.file)), one->refusal),
-            .label = "skipped", .indent = strlen("skipped  "));
-}
 
 /* A suite with one case has already printed that case's head. */
 static void print_case(const struct suite *suite, const struct suite_case *one, struct doc *doc)
@@ -56,7 +46,9 @@ static void print_cases(const struct suite *suite, struct suite_blocks blocks, b
             doc_print(doc, "\n");
         previous = one->kind;
         if (one->kind == SUITE_SKIPPED)
-            print_skipped(one, doc);
+            DOC_SAY(doc,
+                    str("%s: %s", str_escaped(path_basename(one->scenario.file)), one->refusal),
+                    .label = "skipped", .indent = strlen("skipped  "));
         else
             print_case(suite, one, doc);
     }
@@ -104,24 +96,19 @@ static void print_harms(const struct suite *suite, struct doc *doc)
     doc_grid(doc, &grid);
 }
 
-static const struct suite_case *slowest(const struct suite *suite)
-{
-    const struct suite_case *found = NULL;
-    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
-        if (one->over && !one->unsuited && (!found || one->work_ns > found->work_ns))
-            found = one;
-    return found;
-}
-
 static void print_effort(const struct suite *suite, const struct suite_end *end, struct doc *doc)
 {
-    const struct suite_case *slow = suite->count > 1 ? slowest(suite) : NULL;
+    const struct suite_case *slow = NULL;
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+        if (one->over && !one->unsuited && one->work_ns > (slow ? slow->work_ns : 0))
+            slow = one;
     doc_print(doc, "%s, %s, raftsim " RAFTSIM_VERSION "%s\n", str_counted(suite->count, "scenario"),
-              str_counted(end->workers, "worker"),
+              str_counted(suite->workers, "worker"),
               IF(!end->verbose && suite->count != 1, " (-v lists all)"));
-    doc_print(doc, "%s in %s%s\n", str_counted(suite->ended, "run"),
-              str_span((uint64_t)(end->elapsed_s * 1e9)),
-              IF(slow && slow->work_ns, " (slowest scenario: %s)", str_escaped(suite_name(slow))));
+    doc_print(
+        doc, "%s in %s%s\n", str_counted(suite->ended, "run"),
+        str_span((uint64_t)(end->elapsed_s * 1e9)),
+        IF(slow && suite->count > 1, " (slowest scenario: %s)", str_escaped(suite_name(slow))));
 }
 
 static void print_end(const struct suite *suite, const struct suite_end *end, struct doc *doc)
@@ -139,9 +126,8 @@ static void print_end(const struct suite *suite, const struct suite_end *end, st
     if (end->verbose)
         suite_default_limits(suite, doc);
     print_effort(suite, end, doc);
-    for (size_t i = 0; i < countof(end->files); i++)
-        if (end->files[i])
-            doc_print(doc, "%s written\n", str_escaped(end->files[i]));
+    for (size_t i = 0; i < end->files.count; i++)
+        doc_print(doc, "%s written\n", str_escaped(end->files.items[i]));
     if (not_run > 0)
         doc_print(doc, "%s: %u of %u scenarios did not finish\n",
                   end->signal ? "interrupted" : "stopped", not_run, suite->count);

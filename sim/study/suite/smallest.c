@@ -1,5 +1,4 @@
-#include "sim/study/suite/smallest.h"
-
+/* Shrinks one failure of a suite to a small scenario that reproduces it. */
 #include <inttypes.h>
 
 #include "sim/base/interrupt.h"
@@ -8,17 +7,12 @@
 #include "sim/scenario/settings.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/show/document.h"
+#include "sim/study/suite/report.h"
 #include "sim/study/suite/swarm.h"
-#include "sim/study/suite/words.h"
 
 /* Shrinking stops after RUNS_MAX runs, so that the result is the same on any machine. With a slow
  * Raft library it stops earlier, after SECONDS_MAX seconds. */
 enum { RUNS_MAX = 600, SECONDS_MAX = 3 };
-
-struct chosen {
-    const struct suite_case *one;
-    const struct suite_failure *failure;
-};
 
 /* Returns true if this failure can be shrunk. A missed expectation qualifies only in a random
  * scenario, where raftsim knows which faults can safely be removed. */
@@ -27,20 +21,6 @@ static bool can_shrink(const struct suite_case *one, const struct suite_failure 
     return failure->source == SUITE_OF_RUNS &&
            (failure->kind == SUITE_SAFETY || failure->kind == SUITE_LIBRARY ||
             failure->kind == SUITE_LIVENESS || (failure->kind == SUITE_EXPECTATION && one->swarm));
-}
-
-/* Returns the first failure that can be shrunk, trying the most serious test cases first. The
- * result is zeroed if there is none. */
-static struct chosen choose_failure_to_shrink(const struct suite *suite)
-{
-    struct chosen chosen = {0};
-    for (uint32_t i = 0; i < suite->count && !chosen.one; i++) {
-        const struct suite_case *one = suite->sorted[i];
-        for (uint32_t f = 0; f < one->failure_count && !chosen.one; f++)
-            if (can_shrink(one, &one->failures[f]))
-                chosen = (struct chosen){one, &one->failures[f]};
-    }
-    return chosen;
 }
 
 static bool may_keep_shrinking(const struct shrink *shrink)
@@ -72,37 +52,37 @@ static void print_shrunk_scenario(const struct suite *suite, const struct suite_
     doc_write(&doc, out);
 }
 
-/* Shrinks the failing scenario, whose source is `text`, within the limits on runs and time. Then
- * prints a command that replays the result. */
-static void shrink_and_print(const struct suite *suite, struct chosen chosen, const char *text,
-                             FILE *out)
+static void shrink_and_print(const struct suite *suite, const struct suite_case *one,
+                             const struct suite_failure *failure, FILE *out)
 {
-    struct shrink shrink;
+    struct scenario generated = {0};
+    struct shrink shrink = {0};
     struct error error;
     uint64_t end_ns = wall_ns() + SECONDS_MAX * NS_PER_S;
-    const struct shrink_aim aim = {.seed = &chosen.failure->seed, .text = text};
-    if (shrink_open(&shrink, chosen.one->scenario.file, suite->settings, aim, &error)) {
+    fflush(out); /* forked workers must not inherit buffered output */
+    bool has_text = !one->swarm || suite_generate_random_scenario(suite->settings, failure->seed,
+                                                                  false, &generated, &error);
+    const struct shrink_aim aim = {.seed = &failure->seed,
+                                   .text = one->swarm ? generated.text : one->scenario.text};
+    if (has_text && shrink_open(&shrink, one->scenario.file, suite->settings, aim, &error)) {
         shrink.jobs = 1;
         shrink.go_on = may_keep_shrinking;
         shrink.context = &end_ns;
-        (chosen.failure->kind == SUITE_EXPECTATION ? shrink_run_gently : shrink_run)(&shrink);
-        print_shrunk_scenario(suite, chosen.one, &shrink, out);
+        (failure->kind == SUITE_EXPECTATION ? shrink_run_gently : shrink_run)(&shrink);
+        print_shrunk_scenario(suite, one, &shrink, out);
     }
     shrink_close(&shrink);
+    scenario_close(&generated);
 }
 
 void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
 {
-    struct scenario generated = {0};
-    struct error error;
-    const struct chosen chosen = choose_failure_to_shrink(suite);
-    if (!chosen.one)
-        return;
-    fflush(out); /* forked workers must not inherit buffered output */
-    if (!chosen.one->swarm)
-        shrink_and_print(suite, chosen, chosen.one->scenario.text, out);
-    else if (suite_generate_random_scenario(suite->settings, chosen.failure->seed, false,
-                                            &generated, &error))
-        shrink_and_print(suite, chosen, generated.text, out);
-    scenario_close(&generated);
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = suite->sorted[i];
+        for (uint32_t f = 0; f < one->failure_count; f++)
+            if (can_shrink(one, &one->failures[f])) {
+                shrink_and_print(suite, one, &one->failures[f], out);
+                return;
+            }
+    }
 }

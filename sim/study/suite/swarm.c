@@ -89,12 +89,6 @@ uint64_t suite_random_scenario_count(const struct settings *settings)
     return !library || library_shares_process(library) ? LIBRARY_SCENARIOS : PROGRAM_SCENARIOS;
 }
 
-bool suite_seed_allows_brief_run(const struct settings *settings, uint64_t seed)
-{
-    const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
-    return random_scenario_allows_brief_run(&swarm, seed);
-}
-
 const char *suite_random_scenario_file(uint64_t seed)
 {
     return str(SUITE_SWARM "-%" PRIu64 ".json", seed);

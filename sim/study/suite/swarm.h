@@ -20,10 +20,6 @@ const char *suite_random_scenario_file(uint64_t seed);
  * no random cluster accepts the settings. The caller closes the scenario in either case. */
 bool suite_generate_random_scenario(const struct settings *settings, uint64_t seed, bool brief,
                                     struct scenario *scenario, struct error *error);
-/* Returns true if this seed's random scenario may first get a brief run, which ends soon after the
- * faults. If that passes, the full run is skipped. Most seeds qualify, unless their scenario has
- * Kafka topics. */
-bool suite_seed_allows_brief_run(const struct settings *settings, uint64_t seed);
 /* Writes the seed's random scenario to a file in the current directory. Running that file with
  * the same settings repeats the run. */
 bool suite_save_random_scenario(const struct settings *settings, uint64_t seed,

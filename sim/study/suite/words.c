@@ -1,5 +1,4 @@
-#include "sim/study/suite/words.h"
-
+/* Describes a test case and the scope of a suite in text, for all formats. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,11 +11,11 @@
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/terminal/page.h"
-#include "sim/study/baseline/baseline.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/parts.h"
+#include "sim/study/suite/report.h"
 
-/* `sweep` lists the other failures of a scenario, but not those of the swarm. */
+/* `sweep` lists the other failures of a scenario, but not the swarm's. */
 enum { FAILURES_SHOWN = 3, SWARM_FAILURES_SHOWN = 30 };
 
 const char *suite_command(const struct suite *suite, const struct suite_case *one,
@@ -85,16 +84,11 @@ const char *suite_replay_command(const struct suite *suite, const struct suite_c
                               one->harm[harms_most_serious(harms, one->outweighed)].seed);
 }
 
-static const char *name_of(const struct suite_failure *failure)
-{
-    return failure->kind == SUITE_HARM ? failure->key : suite_kind_name(failure->kind);
-}
-
 const char *suite_outcome_name(const struct suite_case *one)
 {
     if (one->kind == SUITE_LIBRARY && only_elector_is_user_code(&one->scenario))
         return "elector failed";
-    return one->kind == SUITE_HARM ? suite_failure_key(one) : suite_kind_name(one->kind);
+    return one->kind == SUITE_HARM ? one->failures->key : suite_kind_name(one->kind);
 }
 
 const char *suite_describe_harms(const struct suite_case *one)
@@ -158,15 +152,6 @@ static const char *scale_factor(const struct suite_case *one)
     return one->refusal ? "" : time_scale_factor(one->scenario.description);
 }
 
-static const char *describe_scaled_by(const struct suite *suite, const char *factor)
-{
-    uint64_t count = 0;
-    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
-        count += strcmp(scale_factor(one), factor) == 0;
-    return str("The times of %s were multiplied by %s to suit the election timeout.",
-               str_counted(count, "scenario"), factor);
-}
-
 /* Gives the factors, the round trips that libraries declare, and the times that all runs had. */
 static const char *describe_scaling(const struct suite *suite)
 {
@@ -179,8 +164,14 @@ static const char *describe_scaling(const struct suite *suite)
         strs_add_once(&limits, round_trip_limit_text(round_trip_strictest_library(&one->scenario)));
         longest = round_trip_max(longest, one->round_trip);
     }
-    for (size_t i = 0; i < factors.count; i++)
-        strs_add(&sentences, describe_scaled_by(suite, factors.items[i]));
+    for (size_t i = 0; i < factors.count; i++) {
+        uint64_t count = 0;
+        for (uint32_t k = 0; k < suite->count; k++)
+            count += strcmp(scale_factor(&suite->cases[k]), factors.items[i]) == 0;
+        strs_add(&sentences,
+                 str("The times of %s were multiplied by %s to suit the election timeout.",
+                     str_counted(count, "scenario"), factors.items[i]));
+    }
     strs_add(&sentences, strs_join(limits, " "));
     if (limits.count && longest.total_ns)
         strs_add(&sentences, str("Apart from faults, they take up to %s in this test.",
@@ -289,17 +280,6 @@ struct strs suite_describe_accepted(const struct suite *suite)
     return sentences;
 }
 
-const char *suite_failure_key(const struct suite_case *one)
-{
-    return one->failure_count > 0 ? one->failures[0].key : "";
-}
-
-uint32_t suite_failure_line(const struct suite_case *one)
-{
-    uint32_t line = one->failure_count > 0 ? one->failures[0].line : 0;
-    return line ? line : 1;
-}
-
 static const char *failed_seeds(const struct suite_case *one, const struct suite_failure *failure)
 {
     if (failure->source == SUITE_OF_FAULTS)
@@ -330,9 +310,10 @@ const char *suite_describe_seeds(const struct suite_case *one)
 /* The headline names the most serious failure; this one came with it. */
 static const char *heading_of(const struct suite_case *one, const struct suite_failure *failure)
 {
+    const char *name = failure->kind == SUITE_HARM ? failure->key : suite_kind_name(failure->kind);
     if (failure->source == SUITE_OF_SWEEP)
-        return str("Checks over all seeds (%s)", name_of(failure));
-    return str("Another failure (%s) on %s%s", name_of(failure),
+        return str("Checks over all seeds (%s)", name);
+    return str("Another failure (%s) on %s%s", name,
                IF(failure->source >= SUITE_OF_BASELINE && !failure->runs, "the "),
                failed_seeds(one, failure));
 }
@@ -414,16 +395,12 @@ const char *suite_case_body(const struct suite *suite, const struct suite_case *
         DOC_SAY(&doc, one->refusal, .indent = 4);
     doc.columns = COLUMNS_USUAL; /* as wide as the failures, which workers have laid out */
     write_other_replays(suite, one, &doc);
-    if (suite_case_has_open_cluster(one) && !one->failure_count) {
-        char *detail = cluster_change_detail(one);
-        doc_print(&doc, "%s", detail);
-        free(detail);
-    }
-    DOC_SAY(&doc, one->veto, .indent = 4);
-    DOC_SAY(&doc, one->unguarded, .indent = 4);
+    if (suite_case_has_open_cluster(one) && !one->failure_count)
+        doc_print(&doc, "%s", cluster_change_detail(suite, one));
+    if (one->is_compared)
+        baseline_write_warnings(&one->baseline, &doc);
     if (one->kind != SUITE_GOLDEN_OUTDATED) /* otherwise it is the verdict */
         DOC_SAY(&doc, one->golden_warning, .indent = 4);
-    DOC_SAY(&doc, one->upgrade, .indent = 4);
     for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
         doc_print(&doc, "    %.*s\n", (int)strcspn(line, "\n"), line);
     if (one->refusal && !one->left_out && !one->errors)
