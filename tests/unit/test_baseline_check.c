@@ -390,7 +390,7 @@ TEST_EACH(a_removed_symptom_passes_if_the_baseline_passed_its_check, 0, countof(
     struct run *run = run_new();
     run_execute(run, &at.now, 1, NULL);
     ck_assert_int_eq(run->verdict, VERDICT_EXPECTATION);
-    baseline_excuse_run(NULL, run, 1);
+    baseline_excuse_run(&(struct baseline_check){0}, run, 1);
     ck_assert_int_eq(run->verdict, VERDICT_EXPECTATION);
     baseline_excuse_run(&at.check, run, 1);
     ck_assert_msg((run->verdict == VERDICT_PASS) == symptoms[_i].passes, "%s", symptoms[_i].name);
@@ -400,7 +400,7 @@ TEST_EACH(a_removed_symptom_passes_if_the_baseline_passed_its_check, 0, countof(
     struct sweep *sweep = &runs->sides[0].sweep;
     runs->with_results = true;
     runs_execute(runs, 1, "seeds");
-    baseline_excuse_sweep(NULL, sweep);
+    baseline_excuse_sweep(&(struct baseline_check){0}, sweep);
     ck_assert(sweep->finding_count == 1 && !sweep->findings[0].held);
     baseline_excuse_sweep(&at.check, sweep);
     ck_assert_msg(sweep->findings[0].held == symptoms[_i].passes, "%s", symptoms[_i].name);

@@ -1,5 +1,4 @@
 #include <inttypes.h>
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,12 +13,11 @@
 #include "sim/cli/delivery.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/find.h"
-#include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
-#include "sim/show/terminal/page.h"
+#include "sim/show/settings_words.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/suite/files.h"
 
@@ -195,17 +193,6 @@ static void report_saved(const struct job *job, const struct runs *runs, const c
                .file = job->file, .detail = str_take(doc_text(doc)));
 }
 
-static void report_not_saved(struct job *job, const struct runs *runs, const char *path,
-                             struct baseline_output *output)
-{
-    const char *why = runs->lost           ? "raftsim crashed on a seed"
-                      : interrupt_signal() ? "interrupted"
-                                           : baseline_failed_runs_text(runs, 0);
-    refuse(&job->error, "%s: not saved: %s", path, why);
-    refuse_job(job, runs->lost ? GRADE_CRASHED : grade_of(runs_verdict(runs, 0)), output);
-    print_user_failures(runs);
-}
-
 static void save(struct job *job, struct baseline_output *output)
 {
     struct seeds_flag seeds = seed_range_of(&job->given->seeds, &job->scenario);
@@ -239,7 +226,12 @@ static void save(struct job *job, struct baseline_output *output)
         failed ? (struct stability){0} : baseline_measure_stability(runs);
     baseline.stability = stability_to_json(&stability);
     if (failed) {
-        report_not_saved(job, judged, path, output);
+        refuse(&job->error, "%s: not saved: %s", path,
+               judged->lost         ? "raftsim crashed on a seed"
+               : interrupt_signal() ? "interrupted"
+                                    : baseline_failed_runs_text(judged, 0));
+        refuse_job(job, judged->lost ? GRADE_CRASHED : grade_of(runs_verdict(judged, 0)), output);
+        print_user_failures(judged);
     } else if (stability_verdict(&stability) != VERDICT_PASS) {
         refuse(&job->error, "%s: not saved: %s", path, stability.failure.why);
         refuse_job(job, grade_of(stability_verdict(&stability)), output);
@@ -369,13 +361,13 @@ static void end_job(struct job *job, struct baseline_output *output)
 }
 
 /* A check with an unexercised setting is reported only after all others, which may exercise it. */
-static void run_jobs(const char *program, const struct paths *files, struct baseline_output *output)
+static void run_jobs(const char *program, const struct strs *files, struct baseline_output *output)
 {
     struct job *jobs = allocate(files->count + 1, sizeof *jobs);
     struct paths exercised = {0};
     size_t begun = 0, ended = 0;
     while (begun < files->count && !interrupt_signal()) {
-        jobs[begun] = (struct job){program, str("%s", files->items[begun]), .given = output->given};
+        jobs[begun] = (struct job){program, files->items[begun], .given = output->given};
         begin_job(&jobs[begun++], &exercised, output);
         if (!jobs[ended].check.change.unexercised.count)
             end_job(&jobs[ended++], output);
@@ -447,13 +439,13 @@ static bool can_have_baseline(const struct suite_files *found, bool saves, struc
 }
 
 /* In a folder, a check takes only the scenarios that have a baseline. */
-static bool add_scenarios(struct paths *files, const struct suite_files *found, bool saves,
+static bool add_scenarios(struct strs *files, const struct suite_files *found, bool saves,
                           struct error *error)
 {
     size_t skipped = 0;
     for (size_t i = 0; i < found->scenarios.count; i++)
         if (saves || !found->is_folder || baseline_exists(found->scenarios.items[i]))
-            paths_add(files, found->scenarios.items[i]);
+            strs_add(files, str("%s", found->scenarios.items[i]));
         else
             skipped++;
     if (skipped == found->scenarios.count && found->orphans.count == 0)
@@ -467,7 +459,7 @@ static bool add_scenarios(struct paths *files, const struct suite_files *found, 
 }
 
 /* A check of a folder must cover all its baselines. `warned` holds the orphans that were named. */
-static void add_files(struct paths *files, struct suite_files found, struct paths *warned,
+static void add_files(struct strs *files, struct suite_files found, struct strs *warned,
                       struct baseline_output *output)
 {
     bool saves = output->saves;
@@ -480,8 +472,8 @@ static void add_files(struct paths *files, struct suite_files found, struct path
     else if (found.by_name)
         print_diagnostic("note: used %.400s", found.path);
     for (size_t i = 0; ok && i < found.orphans.count; i++)
-        if (!paths_contain(warned, found.orphans.items[i])) {
-            paths_add(warned, found.orphans.items[i]);
+        if (!strs_contain(*warned, found.orphans.items[i])) {
+            strs_add(warned, str("%s", found.orphans.items[i]));
             DOC_SAY(&warnings, suite_orphan_advice(found.orphans.items[i]));
         }
     doc_write(&warnings, stderr);
@@ -516,7 +508,7 @@ static int command(int argc, char **argv)
     struct baseline_flags given = {.tolerance = BASELINE_TOLERANCE,
                                    .stall_ns = USUAL_PAUSE_NS,
                                    .output.folder.command = "baseline"};
-    struct paths files = {0}, warned = {0};
+    struct strs files = {0}, warned = {0};
     int operands;
     enum flags_end end = flags_read(&command_baseline, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
@@ -549,8 +541,6 @@ static int command(int argc, char **argv)
                                        .csv = print_csv};
     status = deliver_table(&delivery, &forms, output.table);
     cJSON_Delete(output.json);
-    paths_close(&warned);
-    paths_close(&files);
     return status_with_files(status, !output.unwritten);
 }
 

@@ -52,12 +52,6 @@ static bool is_set_in(const cJSON *plan, const struct unset_key *key, const uint
                        "ask");
 }
 
-static void add_default(struct changed_defaults *list, struct changed_default one)
-{
-    list->items = str_scope_grow(list->items, list->count, sizeof *list->items);
-    list->items[list->count++] = one;
-}
-
 /* Returns the `changed` defaults of `saved` for which `now` sets the key. */
 static struct changed_defaults defaults_set_in(const struct scenario *now,
                                                const struct scenario *saved,
@@ -69,8 +63,11 @@ static struct changed_defaults defaults_set_in(const struct scenario *now,
     const struct unset_keys keys = find_unset_keys(old.root);
     for (size_t i = 0; i < changed.count; i++)
         for (const struct unset_key *key = keys.items; key < keys.items + keys.count; key++)
-            if (strcmp(key->path, changed.items[i].path) == 0 && is_set_in(own.root, key, partners))
-                add_default(&set, changed.items[i]);
+            if (strcmp(key->path, changed.items[i].path) == 0 &&
+                is_set_in(own.root, key, partners)) {
+                set.items = str_scope_grow(set.items, set.count, sizeof *set.items);
+                set.items[set.count++] = changed.items[i];
+            }
     free(partners);
     json_close(&old);
     json_close(&own);

@@ -3,7 +3,6 @@
 
 #include "sim/scenario/bind.h"
 #include "sim/study/baseline/baseline.h"
-#include "sim/study/sides/clients.h"
 
 #define SAME(member) (a->member == b->member)
 

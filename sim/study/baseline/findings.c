@@ -4,7 +4,6 @@
 #include <math.h>
 
 #include "sim/study/baseline/baseline.h"
-#include "sim/study/batch/batch.h"
 
 /* `verdict` is what the reader has already seen. */
 struct findings_out {

@@ -50,7 +50,7 @@ static void pass_checks_of_fixed_symptoms(struct expectation_result *findings, u
 
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
 {
-    if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
+    if (!check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
         !any_fails_by_improvement(run->findings, run->finding_count))
         return;
     struct run *saved = run_new();
@@ -63,7 +63,7 @@ void baseline_excuse_run(const struct baseline_check *check, struct run *run, ui
 
 void baseline_excuse_sweep(const struct baseline_check *check, struct sweep *sweep)
 {
-    if (!check || !check->saved.sweep_expect.count ||
+    if (!check->saved.sweep_expect.count ||
         !any_fails_by_improvement(sweep->findings, sweep->finding_count))
         return;
     struct runs *runs = runs_new_of(&check->saved, sweep->range.first, sweep->range.last);

@@ -1,5 +1,4 @@
 /* Turns finished runs into a baseline, and a baseline into the given side of a comparison. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/interrupt.h"

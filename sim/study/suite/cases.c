@@ -88,8 +88,7 @@ const char *suite_keep(struct suite_case *one, const char *text)
 
 struct suite_failure *suite_add_failure(struct suite_case *one, struct suite_failure failure)
 {
-    const char **texts[] = {&failure.key, &failure.reason, &failure.detail, &failure.needs,
-                            &failure.cause_name};
+    const char **texts[] = {&failure.key, &failure.reason, &failure.detail, &failure.cause_name};
     for (size_t i = 0; i < countof(texts); i++)
         *texts[i] = suite_keep(one, *texts[i]);
     one->failures =

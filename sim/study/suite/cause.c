@@ -97,12 +97,6 @@ static const char *own_message(const struct run *run, const struct judge *judge)
     return message_of_program(run->last_output.text);
 }
 
-/* Returns raftsim's description of the failure, without the node's name and the quoted output. */
-static const char *crash_description(const struct judge *judge)
-{
-    return str("%.*s", judge->what_to - judge->what_from, judge->detail + judge->what_from);
-}
-
 /* Keeps the flags valid that a program was given before it learned to answer "fail". They must not
  * become wider: a flag for an exit without a message does not cover an exception or a panic. */
 static void name_exit_of_program(struct run_cause *cause, const struct run *run)
@@ -124,9 +118,10 @@ static void add_violation(struct run_causes *causes, const struct run *run,
                               .judge = judge};
     if (judge_library_failed(judge)) {
         const char *message = own_message(run, judge);
+        const char *description = /* raftsim's, without the node's name and the quoted output */
+            str("%.*s", judge->what_to - judge->what_from, judge->detail + judge->what_from);
         cause.type = *message ? FAILED_MESSAGE : FAILED_CRASH;
-        cause.name =
-            str_escaped(message_without_numbers(*message ? message : crash_description(judge)));
+        cause.name = str_escaped(message_without_numbers(*message ? message : description));
         cause.kind = SUITE_LIBRARY;
         name_exit_of_program(&cause, run);
     }
@@ -221,14 +216,6 @@ static void add_failing_harms(struct run_causes *causes, const struct run *run, 
     }
 }
 
-static void add_missed_target(struct run_causes *causes, const struct run *run)
-{
-    if (health_of(run->cluster)->serving)
-        add(causes, (struct run_cause){FAILED_NO_TARGET, NO_TARGET, .kind = SUITE_UNDECIDED});
-    else
-        add_no_leader(causes, SUITE_UNDECIDED, NULL);
-}
-
 /* A missed check takes the verdict from these causes, but accepting it must not hide them. */
 static void add_undecided(struct run_causes *causes, const struct run *run)
 {
@@ -244,7 +231,12 @@ static void add_undecided(struct run_causes *causes, const struct run *run)
         add(causes, (struct run_cause){FAILED_OTHERWISE, UNJUDGED, .kind = SUITE_UNDECIDED});
 }
 
-struct run_causes suite_run_causes(const struct run *run)
+static const char *narrow_name(enum end_kind kind)
+{
+    return str(NO_LEADER "=%s", end_kind_name(kind));
+}
+
+struct run_causes suite_run_causes(const struct run *run, const struct standstill *standstill)
 {
     struct run_causes causes = {0};
     bool ended_early =
@@ -261,8 +253,10 @@ struct run_causes suite_run_causes(const struct run *run)
     if (run->verdict == VERDICT_LIVENESS ||
         (run->verdict == VERDICT_SAFETY && run->liveness_absent && !expects_no_liveness(run)))
         add_no_leader(&causes, SUITE_LIVENESS, NULL);
-    if (run->end == RUN_MISSED_TARGET)
-        add_missed_target(&causes, run);
+    if (run->end == RUN_MISSED_TARGET && health_of(run->cluster)->serving)
+        add(&causes, (struct run_cause){FAILED_NO_TARGET, NO_TARGET, .kind = SUITE_UNDECIDED});
+    else if (run->end == RUN_MISSED_TARGET)
+        add_no_leader(&causes, SUITE_UNDECIDED, NULL);
     else if (run->verdict == VERDICT_UNDECIDED)
         add_undecided(&causes, run);
     add_checks(&causes, run, false, ended_early);
@@ -272,37 +266,15 @@ struct run_causes suite_run_causes(const struct run *run)
     if (!causes.count)
         add(&causes,
             (struct run_cause){FAILED_OTHERWISE, UNJUDGED, .kind = suite_kind_of(run->verdict)});
-    return causes;
-}
-
-static const char *narrow_name(enum end_kind kind)
-{
-    return str(NO_LEADER "=%s", end_kind_name(kind));
-}
-
-void suite_narrow_causes(struct run_causes causes, const struct standstill *standstill)
-{
-    for (size_t i = 0; i < causes.count; i++)
+    for (size_t i = 0; standstill && i < causes.count; i++)
         if (causes.items[i].type == FAILED_NO_LEADER)
             causes.items[i].name = narrow_name(end_kind_of(standstill));
+    return causes;
 }
 
 const char *suite_cause_key(const struct run_cause *cause)
 {
     return cause->type == FAILED_NO_LEADER ? NO_LEADER : cause->name;
-}
-
-static const char *no_leader_title(const char *name)
-{
-    for (enum end_kind kind = 0; kind < END_KIND_COUNT; kind++)
-        if (strcmp(name, narrow_name(kind)) == 0)
-            return str("no working leader: %s", end_kind_title(kind));
-    return "the cluster had no working leader";
-}
-
-bool suite_cause_ends_run(enum failure_cause type)
-{
-    return type != FAILED_RULE && type != FAILED_CHECK && type != FAILED_HARM;
 }
 
 const char *suite_cause_title(enum failure_cause type, const char *name)
@@ -315,7 +287,10 @@ const char *suite_cause_title(enum failure_cause type, const char *name)
     case FAILED_CRASH:
         return str("the library %s", name);
     case FAILED_NO_LEADER:
-        return no_leader_title(name);
+        for (enum end_kind kind = 0; kind < END_KIND_COUNT; kind++)
+            if (strcmp(name, narrow_name(kind)) == 0)
+                return str("no working leader: %s", end_kind_title(kind));
+        return "the cluster had no working leader";
     case FAILED_CHECK:
         return str("the check %s failed", name);
     case FAILED_HARM:

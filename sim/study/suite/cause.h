@@ -27,14 +27,11 @@ struct run_causes {
 };
 
 /* Returns the causes of a run, of which the first decided its verdict; none if it passed. A check
- * is left out if the early end of the run or its lack of a leader explains it. */
-struct run_causes suite_run_causes(const struct run *run);
-/* Names each lack of a leader after its kind of end state, as in "no-leader=no-commit". */
-void suite_narrow_causes(struct run_causes causes, const struct standstill *standstill);
+ * is left out if the early end of the run or its lack of a leader explains it. With a `standstill`,
+ * each lack of a leader is named after its kind of end state, as in "no-leader=no-commit". */
+struct run_causes suite_run_causes(const struct run *run, const struct standstill *standstill);
 /* Returns the cause's name for JSON and JUnit, which is the same for every lack of a leader. */
 const char *suite_cause_key(const struct run_cause *cause);
-/* Returns true if nothing was tested after a cause of this type. */
-bool suite_cause_ends_run(enum failure_cause type);
 /* Returns a clause such as "the check transfers.done failed". */
 const char *suite_cause_title(enum failure_cause type, const char *name);
 /* Returns the argument of --accept for this cause in this test case, or "" if there is none. */

@@ -4,7 +4,6 @@
 #include "sim/base/embedded.h"
 #include "sim/base/markdown.h"
 #include "sim/study/suite/faults.h"
-#include "sim/study/suite/parts.h"
 #include "sim/study/suite/report.h"
 
 /* Folders as packages: "scenarios.incidents" of scenarios/incidents/acks-1.json. */

@@ -1,6 +1,5 @@
 /* Describes one failed run: what the scenario expected, what happened, and how to replay it. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/explain/end_state.h"
 #include "sim/observe/measure/metric.h"

@@ -15,15 +15,15 @@
 
 enum { LABEL_COLUMNS = 10, DETAIL_COLUMN = 12, FILE_SIZE_MAX = 1 << 30 };
 
-/* All paths are relative to the current folder, also those of the copy's files. */
+/* All paths are relative to the current folder, even for the copy's files. */
 struct listing {
     const char *copy;
     const struct settings *settings;
-    struct paths now;     /* the scenarios that are tested */
-    struct paths old;     /* those that the same operands test in the copy */
-    struct paths gone;    /* other scenarios of the copy that no longer exist */
-    struct paths orphans; /* the copy's baselines without a scenario */
-    struct paths folders; /* where a scenario of `gone` may have been an operand */
+    struct strs now;      /* the scenarios that are tested */
+    struct strs old;      /* those that the same operands test in the copy */
+    struct strs gone;     /* other scenarios of the copy that no longer exist */
+    struct strs orphans;  /* the copy's baselines without a scenario */
+    struct strs folders;  /* each after "./"; a scenario of `gone` may have been an operand there */
     bool has_new_operand; /* any scenario of `gone` may then have been tested */
     struct doc *doc;
 };
@@ -84,13 +84,10 @@ static bool have_same_bytes(const char *one, const char *other)
 /* ---- the scenarios of both versions ---- */
 
 /* Adds each path that `to` lacks, without the name of `root`. */
-static void add_paths(struct paths *to, const struct paths *from, const char *root)
+static void add_paths(struct strs *to, const struct paths *from, const char *root)
 {
-    for (size_t i = 0; i < from->count; i++) {
-        const char *path = without_leading_dot(from->items[i] + strlen(root));
-        if (!paths_contain(to, path))
-            paths_add(to, path);
-    }
+    for (size_t i = 0; i < from->count; i++)
+        strs_add_once(to, str("%s", without_leading_dot(from->items[i] + strlen(root))));
 }
 
 /* Returns the operand's file or folder, or NULL for shipped scenarios. One that does not exist may
@@ -116,7 +113,7 @@ static void add_operand(struct listing *listing, const char *path)
     add_paths(&listing->old, &old.scenarios, in_copy(listing, ""));
     add_paths(&listing->orphans, &old.orphans, in_copy(listing, ""));
     if (now.path && !now.is_folder) /* the shell may have expanded a pattern */
-        paths_add(&listing->folders, folder_of(path));
+        strs_add_once(&listing->folders, str("./%s", folder_of(path)));
     listing->has_new_operand |= now.path && !old.path;
     suite_files_close(&now);
     suite_files_close(&old);
@@ -130,14 +127,12 @@ static bool read_old(const struct listing *listing, const char *path, struct sce
     if (variant_read(scenario, in_copy(listing, path), NULL, listing->settings, &ignored))
         return true;
     struct json json = {0};
-    char *text =
-        scenario_open_file(&json, in_copy(listing, path), &ignored) ? json_text(json.root) : NULL;
+    const char *text =
+        scenario_open_file(&json, in_copy(listing, path), &ignored) ? json_str(json.root) : NULL;
     json_close(&json);
     scenario_close(scenario);
     *scenario = (struct scenario){0};
-    bool read = text && variant_read(scenario, path, text, listing->settings, &ignored);
-    free(text);
-    return read;
+    return text && variant_read(scenario, path, text, listing->settings, &ignored);
 }
 
 static bool was_scenario(const struct listing *listing, const char *path)
@@ -154,14 +149,13 @@ static void find_gone_scenarios(struct listing *listing)
     struct paths found = {0};
     list_possible_scenarios(&found, in_copy(listing, "."), &(struct error){0});
     for (size_t i = 0; i < listing->folders.count; i++) /* these may be hidden, or further up */
-        if (i == 0 || strcmp(listing->folders.items[i], listing->folders.items[i - 1]) != 0)
-            list_possible_scenarios(&found, in_copy(listing, listing->folders.items[i]),
-                                    &(struct error){0});
+        list_possible_scenarios(&found, in_copy(listing, listing->folders.items[i]),
+                                &(struct error){0});
     for (size_t i = 0; i < found.count; i++) {
         const char *path = without_leading_dot(found.items[i] + strlen(in_copy(listing, "")));
-        if (!path_is_regular(path) && !paths_contain(&listing->old, path) &&
-            !paths_contain(&listing->gone, path) && was_scenario(listing, path))
-            paths_add(&listing->gone, path);
+        if (!path_is_regular(path) && !strs_contain(listing->old, path) &&
+            !strs_contain(listing->gone, path) && was_scenario(listing, path))
+            strs_add(&listing->gone, str("%s", path));
     }
     paths_close(&found);
 }
@@ -265,11 +259,6 @@ struct successor {
     bool is_rename; /* it has the same name, baseline or settings */
 };
 
-static bool is_new(const struct listing *listing, const char *path)
-{
-    return !path_is_regular(in_copy(listing, path));
-}
-
 static struct successor compare_with_new(const struct listing *listing, const char *old_path,
                                          const char *path)
 {
@@ -287,13 +276,13 @@ static struct successor compare_with_new(const struct listing *listing, const ch
 }
 
 static struct successor find_successor(const struct listing *listing, const char *old_path,
-                                       const struct paths *taken)
+                                       struct strs taken)
 {
     struct successor best = {0};
     for (size_t i = 0; i < listing->now.count && (!best.path || best.edits); i++) {
         const char *path = listing->now.items[i];
         struct str_scope scope = str_scope_begin();
-        if (is_new(listing, path) && !paths_contain(taken, path)) {
+        if (!path_is_regular(in_copy(listing, path)) && !strs_contain(taken, path)) {
             const struct successor one = compare_with_new(listing, old_path, path);
             if (one.path &&
                 (!best.path ||
@@ -334,69 +323,63 @@ static void write_removed(const struct listing *listing, const char *path, const
         write_file(listing, "removed", baseline_path(path));
 }
 
-static bool may_have_been_tested(const struct listing *listing, const char *path)
+/* Lists each of `missing` that was renamed to a scenario with at most `edits` edits, and adds the
+ * new paths to `taken`. Returns the others. */
+static struct strs write_renamed(const struct listing *listing, struct strs missing, size_t edits,
+                                 struct strs *taken)
 {
-    return listing->has_new_operand || paths_contain(&listing->old, path) ||
-           paths_contain(&listing->folders, folder_of(path));
-}
-
-/* Lists each of `missing` that was renamed to a scenario with at most `edits` edits, and removes it
- * from `missing`. Adds the new paths to `taken`. */
-static void write_renamed(const struct listing *listing, struct paths *missing, size_t edits,
-                          struct paths *taken)
-{
-    struct paths rest = {0};
-    for (size_t i = 0; i < missing->count; i++) {
-        const struct successor next = find_successor(listing, missing->items[i], taken);
+    struct strs rest = {0};
+    for (size_t i = 0; i < missing.count; i++) {
+        const struct successor next = find_successor(listing, missing.items[i], *taken);
         if (next.is_rename && next.edits <= edits) {
-            write_changes(listing, missing->items[i], next.path);
-            paths_add(taken, next.path);
+            write_changes(listing, missing.items[i], next.path);
+            strs_add(taken, next.path);
         } else {
-            paths_add(&rest, missing->items[i]);
+            strs_add(&rest, missing.items[i]);
         }
     }
-    paths_close(missing);
-    *missing = rest;
+    return rest;
 }
 
-/* Adds the new paths of the renamed scenarios to `taken`. */
-static void write_missing(const struct listing *listing, struct paths *taken)
+/* Returns the new paths of the renamed scenarios. */
+static struct strs write_missing(const struct listing *listing)
 {
-    struct paths missing = {0};
+    struct strs missing = {0}, taken = {0};
     for (size_t i = 0; i < listing->old.count; i++)
-        if (!paths_contain(&listing->now, listing->old.items[i]))
-            paths_add(&missing, listing->old.items[i]);
-    add_paths(&missing, &listing->gone, "");
-    write_renamed(listing, &missing, 0, taken); /* first, so that no edited one takes their place */
-    write_renamed(listing, &missing, SIZE_MAX, taken);
-    for (size_t i = 0; i < missing.count; i++)
-        if (may_have_been_tested(listing, missing.items[i]))
-            write_removed(listing, missing.items[i],
-                          find_successor(listing, missing.items[i], taken).path);
-    paths_close(&missing);
+        if (!strs_contain(listing->now, listing->old.items[i]))
+            strs_add(&missing, listing->old.items[i]);
+    for (size_t i = 0; i < listing->gone.count; i++)
+        strs_add(&missing, listing->gone.items[i]);
+    /* Unedited scenarios come first, so that no edited one takes their place. */
+    missing = write_renamed(listing, missing, 0, &taken);
+    missing = write_renamed(listing, missing, SIZE_MAX, &taken);
+    for (size_t i = 0; i < missing.count; i++) {
+        const char *path = missing.items[i];
+        if (listing->has_new_operand || strs_contain(listing->old, path) ||
+            strs_contain(listing->folders, str("./%s", folder_of(path))))
+            write_removed(listing, path, find_successor(listing, path, taken).path);
+    }
+    return taken;
 }
 
 /* ---- all files ---- */
 
 static void write_all(const struct listing *listing)
 {
-    struct paths renamed = {0}, used = {0};
-    write_missing(listing, &renamed);
+    struct strs renamed = write_missing(listing), used = {0};
     for (size_t i = 0; i < listing->now.count; i++) {
         const char *path = listing->now.items[i];
+        strs_add(&used, baseline_path(path));
         struct str_scope scope = str_scope_begin();
-        if (!paths_contain(&renamed, path))
+        if (!strs_contain(renamed, path))
             write_changes(listing, path, path);
-        paths_add(&used, baseline_path(path));
         str_scope_end(scope);
     }
     for (size_t i = 0; i < listing->orphans.count; i++) {
         const char *path = listing->orphans.items[i];
-        if (!paths_contain(&used, path) && !path_is_regular(path))
+        if (!strs_contain(used, path) && !path_is_regular(path))
             write_file(listing, "removed", path);
     }
-    paths_close(&renamed);
-    paths_close(&used);
 }
 
 bool suite_write_changes_since(const char *copy, struct strs operands,
@@ -413,10 +396,5 @@ bool suite_write_changes_since(const char *copy, struct strs operands,
     }
     find_gone_scenarios(&listing);
     write_all(&listing);
-    paths_close(&listing.now);
-    paths_close(&listing.old);
-    paths_close(&listing.gone);
-    paths_close(&listing.orphans);
-    paths_close(&listing.folders);
     return true;
 }

@@ -41,8 +41,6 @@ static inline bool suite_case_has_open_cluster(const struct suite_case *one)
     return one->cluster_change && one->cluster_change->result == CLUSTER_UNDECIDED;
 }
 
-/* ---- faults_print.c ---- */
-
 /* Returns a clause on the result, for the verdict of a case. */
 const char *cluster_change_text(const struct cluster_change *change);
 /* Returns the lines below a case's verdict. */

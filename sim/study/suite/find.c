@@ -7,7 +7,6 @@
 #include "sim/backends/library.h"
 #include "sim/base/embedded.h"
 #include "sim/scenario/deployed.h"
-#include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/output.h"
 #include "sim/study/sides/runs.h"

@@ -1,6 +1,5 @@
 /* Fills the head of a test suite, and of each of its cases. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/base/json.h"
 #include "sim/scenario/edits.h"
@@ -8,7 +7,7 @@
 #include "sim/show/clients.h"
 #include "sim/show/fault_words.h"
 #include "sim/show/run_judgement.h"
-#include "sim/show/terminal/page.h"
+#include "sim/show/settings_words.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/report.h"

@@ -11,17 +11,6 @@
 
 enum { PAGE_LINES = 80, LOSSES_NAMED = 3 };
 
-/* A suite with one case has already printed that case's head. */
-static void print_case(const struct suite *suite, const struct suite_case *one, struct doc *doc)
-{
-    struct str_scope scope = str_scope_begin();
-    const struct head head = suite_case_head(suite, one, doc->format);
-    if (suite->count > 1)
-        head_print(&head, doc);
-    doc_print(doc, "%s", suite_case_body(suite, one));
-    str_scope_end(scope);
-}
-
 static bool needs_look(const struct suite *suite, const struct suite_case *one)
 {
     if (one->kind == SUITE_SKIPPED)
@@ -45,12 +34,16 @@ static void print_cases(const struct suite *suite, struct suite_blocks blocks, b
         if (suite->count > 1 && (one->kind < SUITE_PASSED || one->kind != previous))
             doc_print(doc, "\n");
         previous = one->kind;
-        if (one->kind == SUITE_SKIPPED)
+        if (one->kind == SUITE_SKIPPED) {
             DOC_SAY(doc,
                     str("%s: %s", str_escaped(path_basename(one->scenario.file)), one->refusal),
                     .label = "skipped", .indent = strlen("skipped  "));
-        else
-            print_case(suite, one, doc);
+            continue;
+        }
+        const struct head head = suite_case_head(suite, one, doc->format);
+        if (suite->count > 1) /* otherwise it is the suite's head */
+            head_print(&head, doc);
+        doc_print(doc, "%s", suite_case_body(suite, one));
     }
 }
 

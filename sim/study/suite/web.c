@@ -9,7 +9,6 @@
 #include "sim/show/setup.h"
 #include "sim/study/compare/cards.h"
 #include "sim/study/compare/figures.h"
-#include "sim/study/compare/limit_charts.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/report.h"
 

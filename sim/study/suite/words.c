@@ -1,6 +1,5 @@
 /* Describes a test case and the scope of a suite in text, for all formats. */
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/find.h"
@@ -9,8 +8,7 @@
 #include "sim/search/schedule/schedule.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/notes.h"
-#include "sim/show/objectives.h"
-#include "sim/show/terminal/page.h"
+#include "sim/show/settings_words.h"
 #include "sim/study/suite/faults.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/report.h"
@@ -191,7 +189,7 @@ const char *suite_describe_unchecked(const struct suite_case *one)
     const char *why = NULL;
     for (enum timed_check check = 0; check < TIMED_CHECK_COUNT; check++) {
         const struct suite_unchecked *unchecked = &one->unchecked[check];
-        if (!unchecked->why)
+        if (!unchecked->why || one->refusal)
             continue;
         why = why ? why : unchecked->why;
         strs_add(&checks, str("%s%s", names[check],
@@ -206,25 +204,21 @@ const char *suite_describe_unchecked(const struct suite_case *one)
 static const char *describe_all_unchecked(const struct suite *suite)
 {
     enum { NAMES_MAX = 3 };
-    const char **clauses = allocate(suite->count + 1U, sizeof *clauses);
     struct strs distinct = {0}, sentences = {0};
-    for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[i];
-        bool is_told = suite->count == 1 && one->kind == SUITE_PARTLY_CHECKED;
-        clauses[i] = is_told || one->refusal ? "" : suite_describe_unchecked(one);
-        strs_add_once(&distinct, clauses[i]);
-    }
+    if (suite->count == 1 && suite->cases->kind == SUITE_PARTLY_CHECKED) /* the verdict says it */
+        return "";
+    for (uint32_t i = 0; i < suite->count; i++)
+        strs_add_once(&distinct, suite_describe_unchecked(&suite->cases[i]));
     for (size_t k = 0; k < distinct.count; k++) {
         struct strs names = {0};
         for (uint32_t i = 0; i < suite->count; i++)
-            if (strcmp(clauses[i], distinct.items[k]) == 0)
+            if (strcmp(suite_describe_unchecked(&suite->cases[i]), distinct.items[k]) == 0)
                 strs_add(&names, str_escaped(suite_name(&suite->cases[i])));
         strs_add(&sentences, str("In %s, %s.",
                                  names.count > NAMES_MAX ? str_counted(names.count, "scenario")
                                                          : strs_and(names),
                                  distinct.items[k]));
     }
-    free((void *)clauses);
     return strs_join(sentences, " ");
 }
 
