@@ -67,6 +67,7 @@ holds "the records are counted" said "^LOST  *[0-9,]* acknowledged records, up t
 expect "its report" 1 run_report "$folder/power.db"
 tells "names the loss first" "FAIL all 3 runs lost acknowledged data" "Lost: "
 holds "in red" page_contains '<p class="verdict missed">'
+holds "the page counts the lost records" page_contains '<p>Lost: '
 holds "and links a run that lost records" grep -qE \
     '<li><a href="runs/[^"]*">seed 1</a>: [0-9]+ acknowledged records were lost' "$folder/page/index.html"
 expect "brokers that never return" 1 run_sweep power --runs 3 --set 'topics[0].flush_each_record=true' \
