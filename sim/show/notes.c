@@ -405,8 +405,8 @@ void notes_print_about_run(const struct scenario *scenario, bool gap_matters, st
 
 /* Prints one note of several scenarios, given its text for each, and empties those merged. A study
  * has many rows, so it merges even texts that differ, unless they describe different systems. */
-static void print_merged(const struct note *note, const char **texts,
-                         const struct short_text *names, uint32_t count, struct doc *doc)
+static void print_merged(const struct note *note, const char **texts, const char *const *names,
+                         uint32_t count, struct doc *doc)
 {
     bool merges_all = count > 2 && !is_about_model(note);
     for (uint32_t first = 0; first < count; first++) {
@@ -417,17 +417,16 @@ static void print_merged(const struct note *note, const char **texts,
             if (!is_equal && !(merges_all && *texts[i]))
                 continue;
             equal += is_equal;
-            strs_add(&others, names[i].text);
+            strs_add(&others, names[i]);
             texts[i] = "";
         }
         const char *also = IF(equal < count && others.count, "A similar note applies to %s.",
                               strs_join(others, ", "));
-        print_note(note, equal < count ? names[first].text : NULL, SENTENCES(texts[first], also),
-                   doc);
+        print_note(note, equal < count ? names[first] : NULL, SENTENCES(texts[first], also), doc);
     }
 }
 
-void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
+void notes_print_all(const struct scenario *const *scenarios, const char *const *names,
                      uint32_t count, struct doc *doc)
 {
     const char **texts = (const char **)allocate(count, sizeof *texts);

@@ -22,7 +22,7 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
 void notes_print_about_run(const struct scenario *scenario, bool gap_matters, struct doc *doc);
 /* Prints the notes of several scenarios. A note that applies to more than one is printed only
  * once. `names` has a name for each scenario. */
-void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
+void notes_print_all(const struct scenario *const *scenarios, const char *const *names,
                      uint32_t count, struct doc *doc);
 /* Returns the texts of the notes on how the simulation differs from the real system. */
 const char *notes_describe_model(const struct scenario *scenario);

@@ -244,8 +244,8 @@ static void add_linear_ticks(struct axis *axis, double most)
         add_tick(axis, (ceil(axis->from / step) + i) * step + 0.0);
 }
 
-/* Returns a copy of the axis with its named ticks, or else with at most `most` round steps. The
- * caller frees the ticks. */
+/* Returns a copy of the axis with its named ticks, or else with at most `most` round steps. A
+ * narrow logarithmic axis gets equal steps. The caller frees the ticks. */
 static struct axis axis_with_ticks(const struct axis *axis, double most)
 {
     struct axis copy = *axis;
@@ -254,7 +254,7 @@ static struct axis axis_with_ticks(const struct axis *axis, double most)
     for (size_t i = 0; i < axis->tick_count; i++)
         axis_add_named_tick(&copy, axis->ticks[i].at, axis->ticks[i].name);
     if (!axis->tick_count && !axis->lanes && axis->from < axis->to)
-        (axis->log ? add_log_ticks : add_linear_ticks)(&copy, most);
+        (axis->log && axis->to >= 5 * axis->from ? add_log_ticks : add_linear_ticks)(&copy, most);
     return copy;
 }
 

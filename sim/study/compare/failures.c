@@ -1,7 +1,4 @@
 /* Reports the runs that failed in any compared scenario, whatever the comparison shows. */
-#include <inttypes.h>
-
-#include "sim/base/interrupt.h"
 #include "sim/cluster/stream.h"
 #include "sim/study/compare/report.h"
 #include "sim/study/sweep/page.h"
@@ -54,10 +51,9 @@ static const char *failed_runs_text(const struct compare_report *report, enum ve
     for (uint32_t side = 0; side < runs->side_count; side++) {
         uint64_t count = side_failure(runs, side, verdict).runs;
         const char *rule = *runs->sides[side].rule ? runs->sides[side].rule : "as expected";
-        strs_add(&sides,
-                 IF(count, "under %s in %s%s%s", side_name(report, side).text, str_count(count),
-                    IF(!sides.count, " of %s", str_counted(runs->done, "run")),
-                    IF(verdict == VERDICT_SAFETY, " (%s)", rule)));
+        strs_add(&sides, IF(count, "under %s in %s%s%s", side_name(report, side), str_count(count),
+                            IF(!sides.count, " of %s", str_counted(runs->done, "run")),
+                            IF(verdict == VERDICT_SAFETY, " (%s)", rule)));
     }
     return SENTENCES(
         str("%s %s.", words, strs_join(sides, ", and ")),
@@ -72,15 +68,6 @@ struct judgement judge_failed_runs(const struct compare_report *report, enum ver
     return judgement_about(subject_of_failed_runs(verdict, rule),
                            judgement_word_for(verdict_status(verdict), LIGHT_RED),
                            failed_runs_text(report, verdict));
-}
-
-const char *describe_unfinished_runs(const struct runs *runs)
-{
-    return str(
-        "%s of %s finished%s%s.", str_count(runs->done), str_counted(runs_seeds(runs), "seed"),
-        IF(interrupt_signal(), " before raftsim was interrupted"),
-        IF(runs->lost, "; raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
-           str_count(runs->lost), runs->lost_seed, runs->lost_why));
 }
 
 void compare_print_failures(const struct compare_report *report, enum verdict stated,

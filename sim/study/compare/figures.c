@@ -1,7 +1,5 @@
 #include "sim/study/compare/figures.h"
 
-#include "sim/study/compare/limit_charts.h"
-
 static void set_count_of_total(struct result_summary *summary, int side, uint64_t count,
                                uint64_t all)
 {
@@ -172,18 +170,4 @@ bool find_quoted_figures(const struct compare_report *report, const struct subje
                               {{summary.texts[0], ""}, {summary.texts[1], ""}},
                               .decided = true};
     return true;
-}
-
-struct result_summary summarise_for_first_chart(const struct compare_report *report)
-{
-    const struct result_summary lead = summarise_main_result(report);
-    if (lead.kind != SUMMARY_OF_TIMES ||
-        compare_pair_judgement(report).subject.kind != SUBJECT_TIMEOUT)
-        return lead;
-    struct result_summary churn = {SUMMARY_OF_AMOUNT, "leader changes per run", .unit = "mean"};
-    for (uint32_t side = 0; side < 2; side++) {
-        churn.values[side] = value_of(side_leader_changes(report, side));
-        churn.texts[side] = str_number(churn.values[side].number, 2);
-    }
-    return churn.values[1].number > churn.values[0].number ? churn : lead;
 }

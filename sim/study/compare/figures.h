@@ -4,7 +4,7 @@
 #ifndef SIM_STUDY_COMPARE_FIGURES_H
 #define SIM_STUDY_COMPARE_FIGURES_H
 
-#include "sim/show/gnuplot/diagram.h"
+#include "sim/study/compare/limit_charts.h"
 #include "sim/study/compare/report.h"
 
 struct result_summary {
@@ -26,9 +26,6 @@ struct result_summary summarise_riskier_ack_runs(const struct harm_comparison *h
 struct result_summary summarise_metric_change(const struct comparison *c);
 /* Returns both scenarios' values of the judgement's subject. */
 struct result_summary summarise_main_result(const struct compare_report *report);
-/* Returns the main result, unless the verdict begins with a timeout that is too short and B changed
- * leaders more often. The chart then shows those changes, not the time that B gained. */
-struct result_summary summarise_for_first_chart(const struct compare_report *report);
 /* Fills a card with the two figures that the verdict quotes. Returns false if the subject has a
  * card of its own, as an objective or a harm does. */
 bool find_quoted_figures(const struct compare_report *report, const struct subject *subject,
@@ -43,9 +40,14 @@ struct result_summary summarise_change(const struct change_verdict *change, bool
  * for the marks; `labels` are for the legend. */
 void chart_both_curves(const struct comparison *c, const char *const names[2],
                        const char *const labels[2], struct diagram *diagram);
-/* Sets `diagram` to bars of the judgement's subject. It has no series if that is a time or an
- * objective. Returns NULL, or a sentence for the page if the bars are equal. */
-const char *chart_subject_as_bars(const struct compare_report *report, struct diagram *diagram);
+/* Returns true for a harm, a broken rule, liveness and failed checks. */
+bool is_counted_in_runs(const struct subject *subject);
+/* Returns each side's runs with such a subject. If those counts are all equal, or only none and
+ * all, the bars show how much of the harm a run had. */
+struct bar_chart bars_of_runs_with_subject(const struct compare_report *report,
+                                           const struct subject *subject);
+/* Returns no bars unless the summary is of an amount. */
+struct bar_chart bars_of_summary(const struct result_summary *summary, const char *const names[2]);
 /* Adds a bar for each scenario, if the summary is of an amount. */
 void chart_both_amounts(const struct result_summary *summary, const char *const names[2],
                         struct diagram *diagram);

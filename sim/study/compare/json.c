@@ -184,16 +184,19 @@ static void add_criteria(cJSON *list, const struct compare_report *report, uint3
 
 static cJSON *tree_of_verdict(const struct compare_report *report)
 {
-    cJSON *object = OBJECT(KEY("verdict", rating_name(compare_verdict(report))),
+    enum rating worst = RATING_SAME;
+    uint32_t outweighed = 0;
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        worst = rating_worst(worst, report->variants[side].change.rating);
+        outweighed |= report->variants[side].change.harms.outweighed;
+    }
+    cJSON *object = OBJECT(KEY("verdict", rating_name(worst)),
                            KEY("light", light_name(comparison_traffic_light(report))),
                            KEY("vetoes", tree_of_vetoes(report)));
     cJSON *criteria = cJSON_AddArrayToObject(object, "criteria");
     for (uint32_t side = 1; side < report->runs->side_count; side++)
         add_criteria(criteria, report, side);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
-    uint32_t outweighed = 0;
-    for (uint32_t side = 1; side < report->runs->side_count; side++)
-        outweighed |= report->variants[side].change.harms.outweighed;
     for (uint32_t left = HARMS_ALL; left;)
         add_harm_row(harms, report, harms_pop_most_serious(&left, outweighed));
     add_harm_row(cJSON_AddArrayToObject(object, "missed"), report, ROW_MISSED);

@@ -20,9 +20,9 @@ bool parameter_read(struct parameter *parameter, const char *text, struct error 
 bool parameter_add_value(struct parameter *parameter, const char *value);
 const char *parameter_value(const struct parameter *parameter, uint32_t index);
 
-/* A value parsed as a number with a unit. Times are in ms. amount_read parses times, percentages
- * and plain numbers. Sizes and bandwidths are recognised only within a --matrix range, such as
- * 1KiB..8KiB. */
+/* A value parsed as a number with a unit. Times are in ms. parameter_amount parses times,
+ * percentages and plain numbers. Sizes and bandwidths are recognised only within a --matrix range,
+ * such as 1KiB..8KiB. */
 struct amount {
     enum {
         AMOUNT_NONE,
@@ -34,9 +34,7 @@ struct amount {
     } unit;
     double number;
 };
-struct amount amount_read(const char *text, size_t size);
-
-/* ---- parameter_names.c ---- */
+struct amount parameter_amount(const struct parameter *parameter, uint32_t index);
 
 void parameter_set_title(struct parameter *parameter, const struct scenario *scenario);
 bool parameter_is_boolean(const char *value);

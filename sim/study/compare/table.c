@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "sim/study/compare/figures.h"
-#include "sim/study/compare/side_runs.h"
 
 /* Adds a row unless the table has its title, because several metrics may report the same rate. */
 static void add_row_once(struct result_summary summary, struct grid *grid)
@@ -54,10 +53,10 @@ static const char *describe_doubts(const struct compare_report *report)
     struct doc doc = {.format = DOC_MARKDOWN};
     compare_notes(report, &doc);
     const struct compare_findings findings =
-        report->axis_count ? (struct compare_findings){0} : findings_in_order(report);
+        report->axis_count ? (struct compare_findings){0} : findings_in_order(report, 1);
     for (uint32_t i = 1; i < findings.count; i++)
         if (findings.items[i].kind == FOUND_UNEXERCISED)
-            DOC_SAY(&doc, describe_comparison_finding(report, &findings.items[i]));
+            DOC_SAY(&doc, describe_comparison_finding(&findings.items[i]));
     DOC_SAY(&doc, IF(!report->axis_count && report->variants[1].scenario.deployed,
                      "B uses settings from %s.", report->variants[1].scenario.deployed));
     DOC_SAY(&doc, compare_warnings(report));
@@ -74,6 +73,19 @@ struct study_table compare_begin_table(const struct compare_report *report, stru
         TABLE_CELL(&table, "runs", report->runs->lost ? GRADE_CRASHED : GRADE_UNDECIDED,
                    unfinished);
     return table;
+}
+
+struct side_run choose_side_run(const struct compare_report *report, uint32_t side)
+{
+    struct sweep sweep = report->runs->sides[side].sweep;
+    bool shows_problem = sweep_worst_run(&sweep) != VERDICT_PASS || sweep_primary_harms(&sweep) ||
+                         objectives_find(&sweep.objectives, OBJECTIVE_MISSED) ||
+                         first_failed_check(&sweep);
+    sweep.finding_count = 0; /* sweep.expect does not decide a side */
+    const struct chosen_run run = worst_run_of(&sweep);
+    return (struct side_run){side, run.name ? run.seed : report->runs->first,
+                             str("This page shows the %s.", run.name ? run.name : "first run"),
+                             shows_problem && run.name};
 }
 
 struct cell compare_side_cell(const struct compare_report *report, uint32_t side)

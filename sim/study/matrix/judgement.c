@@ -90,15 +90,6 @@ static struct judgement judge_row(const struct matrix *matrix, uint32_t row)
     return judgement_around(own, own.word, with_full_stop(own.reason));
 }
 
-const char *settings_of_side(const struct compare_report *report, uint32_t side)
-{
-    struct strs settings = {0};
-    for (uint32_t i = 0; i < report->axis_count; i++)
-        strs_add(&settings,
-                 parameter_setting_text(&report->axes[i], report->variants[side].values[i]));
-    return strs_and(settings);
-}
-
 static struct judgement judge_worst_rows(const struct matrix *matrix)
 {
     uint32_t worst = worst_row(matrix);
@@ -193,6 +184,37 @@ struct judgement matrix_judgement(const struct matrix *matrix)
     return judgement;
 }
 
+struct head matrix_head(const struct matrix *matrix, bool on_page)
+{
+    const struct compare_report *report = matrix->report;
+    uint32_t row = matrix_deciding_row(matrix);
+    const struct scenario *scenario = &matrix_row_variant(matrix, row)->scenario;
+    const char *seeds = str("%s per row", str_counted(report->runs->done, "seed"));
+    struct head head = {.judgement = matrix_judgement(matrix),
+                        .ran = seeds,
+                        .setup_of = scenario,
+                        .faults_of = scenario,
+                        .changes_title = "Varied",
+                        .command = text_of(&matrix->table.rows[row].command)};
+    uint32_t side = report->first_row + row;
+    if (on_page)
+        head.ran =
+            str("%s; these lines describe the row with %s", seeds, settings_of_side(report, side));
+    bool is_compared = report->judged && side > 0 && runs_are_complete(report->runs);
+    if (is_compared && !*head.command)
+        head.command = compare_next_command(report, side);
+    if (is_compared && head.judgement.word == JUDGED_UNDECIDED)
+        head.decision = compare_decision_hint(report, side);
+    for (uint32_t axis = 0; axis < report->axis_count; axis++) {
+        struct strs values = {0};
+        for (uint32_t i = 0; i < report->axes[axis].count; i++)
+            strs_add(&values, parameter_plain_value_text(parameter_value(&report->axes[axis], i)));
+        strs_add(&head.changes,
+                 str("%s: %s", table_key_title(&matrix->table, axis), strs_and(values)));
+    }
+    return head;
+}
+
 /* A case in JUnit fails only if it sets the exit status. A property has the row's own verdict. */
 struct study_table table_of_matrix(const struct matrix *matrix)
 {
@@ -209,11 +231,11 @@ struct study_table table_of_matrix(const struct matrix *matrix)
                                                judge_row(matrix, row),
                                                .command = text_of(&matrix->table.rows[row].command),
                                                .sweep = row_sweep(matrix, row)};
-        const char *word = judgement_word_name(matrix_row_word(matrix, row));
         cell.name = settings_of_side(report, side);
         if (!report->judged)
             cell.judgement.word = matrix_row_word(matrix, row);
-        junit_add_property(&table.junit, "row", str("%s: %s", cell.name, word));
+        junit_add_property(&table.junit, "row",
+                           str("%s: %s", cell.name, matrix->table.rows[row].word));
         table_add_cell(&table, cell);
     }
     return table;

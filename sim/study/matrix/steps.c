@@ -66,53 +66,37 @@ static void store_percentile_and_mean_changes(struct metric_delta *deltas,
     store_p90_or_mean_change(&deltas[STATISTIC_MEAN], delta, &changes[CHANGE_MEAN]);
 }
 
-/* Compares the values that the table shows. They are null if an outage never ended, so the
- * criterion still decides for such runs. */
-static void store_changes_per_run(struct metric_delta *deltas, struct metric_delta delta,
-                                  const struct comparison *criterion)
-{
-    const struct runs *runs = criterion->runs;
-    struct comparison own;
-    compare_sides(&own, runs, (uint32_t)(delta.metric->per_run - runs->metrics), criterion->sides,
-                  criterion->tolerance);
-    own.verdict = criterion->verdict;
-    own.by_outages = criterion->by_outages;
-    store_percentile_and_mean_changes(deltas, delta, &own);
-    compare_close(&own);
-}
-
 /* Stores in `deltas` how each statistic of one metric changes between two parameter combinations.
  * `delta` names the metric and the combinations; `verdict` is their comparison. */
 static void store_changes_of_metric(struct metric_delta *deltas, struct metric_delta delta,
                                     const struct change_verdict *verdict)
 {
-    uint32_t at = delta.metric->index;
-    switch (delta.metric->source) {
-    case JUDGED_BY_CRITERION:
-        if (delta.metric->per_run)
-            store_changes_per_run(deltas, delta, &verdict->comparisons[at]);
-        else
-            store_percentile_and_mean_changes(deltas, delta, &verdict->comparisons[at]);
-        break;
-    case JUDGED_BY_FAILURES:
+    const struct metric_series *metric = delta.metric;
+    if (metric->source == JUDGED_BY_HARM) {
         store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
-                                    verdict->comparisons[at].verdict);
-        break;
-    case JUDGED_BY_OUTAGES:
-        store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
-                                    verdict->comparisons[at].outage.judged);
-        break;
-    case JUDGED_BY_CHURN:
+                                    verdict->harms.rows[metric->index].rating);
+        return;
+    }
+    const struct comparison *c = &verdict->comparisons[metric->index];
+    if (metric->source == JUDGED_BY_CRITERION && metric->per_run) {
+        /* Compare the values that the table shows. They are null if an outage never ended, so the
+         * criterion still decides for such runs. */
+        struct comparison own;
+        compare_sides(&own, c->runs, (uint32_t)(metric->per_run - c->runs->metrics), c->sides,
+                      c->tolerance);
+        own.verdict = c->verdict;
+        own.by_outages = c->by_outages;
+        store_percentile_and_mean_changes(deltas, delta, &own);
+        compare_close(&own);
+    } else if (metric->source == JUDGED_BY_CRITERION) {
+        store_percentile_and_mean_changes(deltas, delta, c);
+    } else if (metric->source == JUDGED_BY_CHURN) {
         for (int rate = RATE_TERMS; rate <= RATE_DISRUPTED; rate++)
-            store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
-                                        verdict->comparisons[at].rates[rate].judged);
-        break;
-    case JUDGED_BY_HARM:
+            store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL, c->rates[rate].judged);
+    } else if (metric->source != JUDGED_BY_NOTHING) {
         store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
-                                    verdict->harms.rows[at].rating);
-        break;
-    case JUDGED_BY_NOTHING:
-        break;
+                                    metric->source == JUDGED_BY_OUTAGES ? c->outage.judged
+                                                                        : c->verdict);
     }
 }
 

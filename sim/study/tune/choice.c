@@ -3,19 +3,27 @@
 #include "sim/study/tune/tune.h"
 
 const struct flaw_names flaw_names[FLAW_NONE + 1] = {
-    [FLAW_VETOED] = {"vetoed", "v", "too short"},
-    [FLAW_HARM] = {"harm", "h", "harmful"},
-    [FLAW_REFUSED] = {"refused", "r", "invalid"},
-    [FLAW_UNENDED] = {"unended", "n", "no leader"},
-    [FLAW_OBJECTIVE] = {"objective", "o", "misses a limit"},
-    [FLAW_UNPLANNED] = {"unplanned", "u", "unstable"},
-    [FLAW_UNKNOWN] = {"unknown", "?", "cannot tell"},
-    [FLAW_FLOOR] = {"floor", "f", "below minimum"},
-    [FLAW_STALL] = {"stall", "s", "sensitive to pauses"},
-    [FLAW_WORSE] = {"worse", "w", "worse"},
-    [FLAW_CHECK] = {"check", "e", "fails a check"},
-    [FLAW_UNDECIDED] = {"undecided", "c", "undecided"},
-    [FLAW_NONE] = {"none", "", ""}};
+    [FLAW_VETOED] = {"vetoed", "v", "too short",
+                     "too short for the scenario's disks, links, hosts or faults"},
+    [FLAW_HARM] = {"harm", "h", "harmful",
+                   "causes more harm in the full scenario, or leaves its runs undecided"},
+    [FLAW_REFUSED] = {"refused", "r", "invalid", "the system would not start"},
+    [FLAW_UNENDED] = {"unended", "n", "no leader", "often elects no leader after a crash"},
+    [FLAW_OBJECTIVE] = {"objective", "o", "misses a limit",
+                        "misses an objective, or a check in sweep.expect"},
+    [FLAW_UNPLANNED] = {"unplanned", "u", "unstable",
+                        "may cause more needless elections than your limit or --spurious allows"},
+    [FLAW_UNKNOWN] = {"unknown", "?", "cannot tell",
+                      "needless elections could not be measured; a larger --budget may help"},
+    [FLAW_FLOOR] = {"floor", "f", "below minimum",
+                    "below the system's minimum at this round-trip time"},
+    [FLAW_STALL] = {"stall", "s", "sensitive to pauses",
+                    "replaces a leader that pauses for as long as --stall"},
+    [FLAW_WORSE] = {"worse", "w", "worse",
+                    "worse than the current setting, according to `raftsim compare`"},
+    [FLAW_CHECK] = {"check", "e", "fails a check", "fails a check in sweep.expect"},
+    [FLAW_UNDECIDED] = {"undecided", "c", "undecided", "leaves an objective undecided"},
+    [FLAW_NONE] = {"none", "", "", ""}};
 
 bool flaw_passes(enum flaw flaw)
 {

@@ -18,7 +18,7 @@ static void write_candidate(const struct tune *tune, const struct candidate *one
     const struct needless *needless = &one->needless;
     const uint64_t units[] = {timers->election_min, timers->election_max, timers->heartbeat};
     for (size_t i = 0; i < countof(units); i++)
-        csv_write_number(csv, value_ms(units[i] * timer_unit_ns(timers)).number);
+        csv_write_number(csv, timer_ms(timers, units[i]));
     csv_write_count(csv, one->present);
     csv_write_count(csv, one == chosen_of(tune));
     csv_write_text(csv, one->flaw == FLAW_NONE ? "" : flaw_names[one->flaw].json);

@@ -15,7 +15,7 @@ bool tune_ignores_pauses(const struct scenario *scenario)
 /* Returns the verdict that gives the exit status, unless raftsim crashed. */
 static enum verdict tune_verdict(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct candidate *chosen = chosen_of(tune);
     if (tune->broken)
         return VERDICT_SAFETY;
     if (!flaw_passes(chosen->flaw) && chosen->flaw != FLAW_UNDECIDED)
@@ -25,7 +25,7 @@ static enum verdict tune_verdict(const struct tune *tune)
 
 enum light tune_light(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct candidate *chosen = chosen_of(tune);
     bool passed = !tune->broken && !tune->lost && flaw_passes(chosen->flaw) &&
                   !first_unmet_objective(&chosen->objectives);
     return light_of(passed, tune_harms(tune) || chosen->flaw == FLAW_CHECK ||
@@ -41,11 +41,11 @@ static const char *heartbeat_words(const struct raft_options *timers)
 
 static const char *chosen_timers(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
+    const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
     bool kraft = scenario_is_kraft(tune->scenario);
     return str("%s %s, %s %s%s%s.", tune_timeout_name(tune), timeout_words(&chosen->timers),
                kraft ? "an idle record every" : "heartbeat", heartbeat_words(&chosen->timers),
-               IF(now && !chosen->present, " (currently %s and %s)", timeout_words(&now->timers),
+               IF(!chosen->present, " (currently %s and %s)", timeout_words(&now->timers),
                   heartbeat_words(&now->timers)),
                IF(flaw_passes(chosen->flaw) && !tune_ignores_pauses(tune->scenario),
                   ", provided that no host stalls for more than %s",
@@ -65,7 +65,7 @@ static const char *broken_runs(const struct tune *tune)
 /* Returns the words that come before the chosen timers. */
 static const char *opening(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct candidate *chosen = chosen_of(tune);
     if (tune->lost)
         return str("raftsim crashed on %s. The nearest setting is", str_counted(tune->lost, "run"));
     bool is_open = chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_UNDECIDED;
@@ -85,7 +85,7 @@ static const char *opening(const struct tune *tune)
 /* Returns a sentence on why the chosen timers are no plain pass. */
 static const char *drawback(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct candidate *chosen = chosen_of(tune);
     enum harm_id harm = tune_main_harm(tune);
     if (chosen->flaw != FLAW_NONE && chosen->flaw != FLAW_UNDECIDED)
         return SENTENCES(tune_flaw(tune, chosen),
@@ -128,7 +128,7 @@ static const char *untuned_timeout(const struct tune *tune)
 /* Returns the subject of broken_runs, or else of the drawback. */
 static struct subject tune_subject(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct candidate *chosen = chosen_of(tune);
     const struct objective_answers *answers = &chosen->objectives;
     if (tune->broken)
         return subject_of_failed_runs(VERDICT_SAFETY, tune->rule);

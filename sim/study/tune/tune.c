@@ -1,5 +1,6 @@
 /* The runs: needless elections and crashes under each setting, then the whole scenario under the
  * best. */
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,6 +8,7 @@
 
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
+#include "sim/study/needless/quiet.h"
 #include "sim/study/needless/shorter.h"
 #include "sim/study/sides/deposed.h"
 #include "sim/study/sides/runs.h"
@@ -42,7 +44,44 @@ static double longest_ns(const struct raft_options *timers)
     return (double)timers->election_max * (double)timer_unit_ns(timers);
 }
 
-/* ---- one experiment: a plan for each candidate, a run for each seed ---- */
+/* ---- one experiment: a scenario for each candidate, a run for each seed ---- */
+
+/* The crash is at a random instant of a heartbeat interval, soon after the first leader serves. */
+static const char *crash_setting(const struct raft_options *timers)
+{
+    uint64_t heartbeat_ns = timers->heartbeat * timer_unit_ns(timers);
+    return str("timeline=[{\"id\": \"tune\", \"when\": {\"record\": \"serving\"}, "
+               "\"after\": {\"uniform\": [\"%" PRIu64 "ns\", \"%" PRIu64 "ns\"]}, "
+               "\"do\": \"crash\", \"node\": \"leader\", \"optional\": true}]",
+               3 * heartbeat_ns, 4 * heartbeat_ns);
+}
+
+bool experiment_plan(const struct scenario *scenario, const struct candidate *candidate,
+                     enum experiment experiment, uint64_t duration_ns, struct scenario *plan)
+{
+    const char *items[TIMER_OPTIONS_MAX + 1];
+    struct option_text options[TIMER_OPTIONS_MAX];
+    struct error error;
+    uint32_t count = candidate->present ? 0 : timer_options(&candidate->timers, options);
+    for (uint32_t i = 0; i < count; i++)
+        items[i] = str("cluster.raft.%s=%s", options[i].key, options[i].value.text);
+    if (experiment == CRASH_OF_LEADER)
+        items[count++] = crash_setting(&candidate->timers);
+    const struct quiet_plan quiet = {.duration_ns = duration_ns, .changes = {count, items}};
+    bool ok = experiment == WHOLE_SCENARIO
+                  ? variant_read(plan, scenario->file, scenario->text, &quiet.changes, &error)
+                  : crash_free_scenario_read(scenario, &quiet, plan);
+    /* Not by the key "until", which is refused with topics: tune measures the Raft leader alone. */
+    plan->until_failover |= experiment == CRASH_OF_LEADER;
+    return ok;
+}
+
+void read_with_timers(const struct tune *tune, const struct candidate *candidate,
+                      struct scenario *plan)
+{
+    bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, plan);
+    must(ok);
+}
 
 enum { TOTAL, SPLIT }; /* metrics, in the order in which they are asked for */
 
@@ -52,15 +91,6 @@ static void count_broken_runs(struct tune *tune, const struct side *side)
         snprintf(tune->rule, sizeof tune->rule, "%s", side->rule);
     tune->library_failures += side->library_failures;
     tune->broken += side->sweep.unsafe;
-}
-
-static void execute(struct tune *tune, struct runs *runs, const char *what)
-{
-    runs->metrics_only = true;
-    runs_execute(runs, tune->jobs, what);
-    tune->lost += runs->lost;
-    for (uint32_t side = 0; side < runs->side_count; side++)
-        count_broken_runs(tune, &runs->sides[side]);
 }
 
 /* ---- crashes ---- */
@@ -125,9 +155,13 @@ static void run_crashes(struct tune *tune, uint32_t from)
     runs_ask(runs, "failover[crash].split_votes");
     for (uint32_t i = 0; i < count; i++)
         runs_add_side(runs, &plans[i]);
-    execute(tune, runs, "crashes");
-    for (uint32_t i = 0; i < count; i++)
+    runs->metrics_only = true;
+    runs_execute(runs, tune->jobs, "crashes");
+    tune->lost += runs->lost;
+    for (uint32_t i = 0; i < count; i++) {
+        count_broken_runs(tune, &runs->sides[i]);
         count_crashes(runs, i, &candidates[i]);
+    }
     runs_free(runs);
     for (uint32_t i = 0; i < count; i++)
         scenario_close(&plans[i]);
@@ -226,8 +260,7 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
 static void run_whole(struct tune *tune, struct candidate *candidate)
 {
     struct scenario plan;
-    bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
-    must(ok);
+    read_with_timers(tune, candidate, &plan);
     const uint64_t cost = whole_run_cost(tune, &plan);
     const uint64_t seeds = min_u64(affordable_seeds(tune, WHOLE_SHARE, cost), WHOLE_MOST);
     const struct scenario *const plans[2] = {tune->scenario,
@@ -236,6 +269,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
                                                   (struct tolerance){.with_paired_median = true});
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs->lost;
+    candidate->shortens = shortens_timeouts(tune->scenario, &plan);
     candidate->adds = harms_added(harms);
     if (candidate->adds)
         candidate->adds_seed = harms->rows[harms_first_in_table(candidate->adds)].seed;
@@ -249,7 +283,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
             count_broken_runs(tune, trial->runs->sides);
         tune->lost_writes = harms->lost[1];
         memcpy(tune->harms, harms->rows, sizeof tune->harms);
-    } else if (shortens_timeouts(tune->scenario, &plan) && !candidate->adds) {
+    } else if (candidate->shortens && !candidate->adds) {
         veto_deposing(trial->runs, candidate);
     }
     if (trial->verdict.rating == RATING_WORSE)
@@ -267,8 +301,7 @@ static bool ask_veto(const struct tune *tune, struct candidate *candidate,
                      const char *(*veto)(const struct scenario *, const struct scenario *))
 {
     struct scenario plan;
-    bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
-    must(ok);
+    read_with_timers(tune, candidate, &plan);
     const char *why = veto(tune->scenario, &plan);
     sentence_copy(candidate->veto, why ? why : "");
     scenario_close(&plan);
@@ -318,8 +351,7 @@ static void measure_needless(struct tune *tune, struct candidate *candidate)
 {
     struct scenario plan;
     struct needless_request request = tune_request(tune);
-    bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
-    must(ok);
+    read_with_timers(tune, candidate, &plan);
     request.scenario = &plan;
     request.hits = candidate->present ? request.hits : 0;
     candidate->needless = needless_estimate(&request);
@@ -416,16 +448,6 @@ static bool longer_may_help(const struct tune *tune)
            !meets_demands(last, &tune->demands);
 }
 
-static bool is_chosen_shorter(const struct tune *tune)
-{
-    struct scenario plan;
-    bool ok = experiment_plan(tune->scenario, chosen_of(tune), WHOLE_SCENARIO, 0, &plan);
-    must(ok);
-    bool is_shorter = shortens_timeouts(tune->scenario, &plan);
-    scenario_close(&plan);
-    return is_shorter;
-}
-
 bool tune_run(struct tune *tune)
 {
     tune->count = candidates_list(tune->scenario, &tune->demands, tune->candidates);
@@ -433,8 +455,5 @@ bool tune_run(struct tune *tune)
         from = tune->count;
         tune->count = candidates_extend(tune->scenario, &tune->demands, tune->candidates, from);
     }
-    if (interrupt_signal())
-        return false;
-    tune->shortens = !tune->broken && is_chosen_shorter(tune);
-    return true;
+    return !interrupt_signal();
 }

@@ -31,7 +31,9 @@ enum flaw {
 };
 
 struct flaw_names {
-    const char *json, *letter, *words;
+    const char *json;
+    const char *letter, *words; /* its mark in the terminal's table, and in a page's */
+    const char *meaning;        /* of that mark */
 };
 extern const struct flaw_names flaw_names[FLAW_NONE + 1];
 
@@ -51,6 +53,7 @@ struct candidate {
     uint64_t tolerated_pause_ns; /* a leader that stands still for so long is not replaced */
     /* The whole scenario, with its timeline: run only for those that would be recommended. */
     bool tried;
+    bool shortens;            /* it has a shorter timeout than the scenario */
     bool undecides;           /* it leaves runs undecided, which may hide any harm */
     uint32_t adds;            /* the harms that it adds to those under the present timers */
     uint64_t adds_seed;       /* of a run with the first of those */
@@ -68,6 +71,11 @@ struct candidate {
 static inline bool is_partly_checked(const struct candidate *candidate)
 {
     return candidate->checked_seeds < candidate->test_seeds;
+}
+
+static inline double timer_ms(const struct raft_options *timers, uint64_t units)
+{
+    return value_ms(units * timer_unit_ns(timers)).number;
 }
 
 /* ---- the choice (choice.c) ---- */
@@ -115,7 +123,7 @@ bool is_system_limit(const struct scenario *scenario, const struct raft_options 
 /* Returns "--set cluster.raft.KEY=VALUE" for each. */
 const char *timer_flags(const struct raft_options *timers);
 
-/* ---- the plans that are run (plans.c) ---- */
+/* ---- the runs (tune.c) ---- */
 
 enum experiment { CRASH_OF_LEADER, WHOLE_SCENARIO };
 /* The plan with a candidate's timers, and nothing happening but that experiment and what network,
@@ -123,8 +131,6 @@ enum experiment { CRASH_OF_LEADER, WHOLE_SCENARIO };
  * its options refuse such timers. The caller closes it. */
 bool experiment_plan(const struct scenario *scenario, const struct candidate *candidate,
                      enum experiment experiment, uint64_t duration_ns, struct scenario *plan);
-
-/* ---- all of it (tune.c) ---- */
 
 struct tune {
     const struct scenario *scenario;
@@ -137,7 +143,6 @@ struct tune {
     /* Told: */
     struct candidate candidates[CANDIDATES_MAX];
     uint32_t count, chosen;
-    bool shortens;           /* the chosen timers have a shorter timeout than the scenario */
     uint64_t sampled_events; /* spent on needless elections so far */
     /* The whole scenario under the present timers: */
     uint64_t whole_runs;
@@ -155,9 +160,21 @@ static inline const struct candidate *chosen_of(const struct tune *tune)
     return tune->candidates + tune->chosen;
 }
 
+/* Returns the scenario's own timers, which the search never drops. */
+static inline const struct candidate *present_of(const struct tune *tune)
+{
+    const struct candidate *one = tune->candidates;
+    while (!one->present)
+        one++;
+    return one;
+}
+
 /* The budget stands for a number of events, what two processors do in about that time: so the
  * outcome depends neither on the machine nor on `jobs`. False: interrupted. */
 bool tune_run(struct tune *tune);
+/* Reads the whole scenario with the timers of one of tune->candidates. The caller closes it. */
+void read_with_timers(const struct tune *tune, const struct candidate *candidate,
+                      struct scenario *plan);
 /* What it asks about the scenario's own timers. */
 struct needless_request tune_request(const struct tune *tune);
 

@@ -1,5 +1,4 @@
 /* The reasons, in words. */
-#include <inttypes.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -156,22 +155,6 @@ enum harm_id tune_main_harm(const struct tune *tune)
     return harms_most_serious(kept ? kept : tune_harms(tune), tune->outweighed);
 }
 
-const char *tune_existing_harm(const struct tune *tune)
-{
-    enum harm_id id = tune_main_harm(tune);
-    if (id == HARM_COUNT)
-        return "";
-    const struct harm_change *harm = &tune->harms[id];
-    return str("The scenario already shows %s: %s in %s of %s runs. %s To see its cause, "
-               "run raftsim explain with --seed %" PRIu64 ".",
-               harm->unexpected ? "harm" : "expected harm",
-               harm_title_with_split(id, tune->lost_writes), str_count(harm->runs[1]),
-               str_count(tune->whole_runs),
-               chosen_of(tune)->ends & 1U << id ? "No run with this advice had that problem."
-                                                : "This advice does not fix that problem.",
-               harm->seed);
-}
-
 static const char *split_vote_risk(const struct tune *tune)
 {
     const struct candidate *shortest = tune->candidates;
@@ -263,19 +246,32 @@ static const char *left_out_faults(const struct tune *tune)
         IF(*unused, "raftsim used the scenario's %s only to check for new problems.", unused));
 }
 
-/* Does the latency between voters vary? */
-static bool has_jitter(const struct scenario *scenario)
+struct voter_links {
+    const struct link_class *slowest; /* with the longest delays */
+    uint64_t loss;                    /* the highest of any link */
+    bool differ, have_jitter;
+};
+
+/* Tuning needs at least three voters, so there are such links. */
+static struct voter_links links_between_voters(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
+    struct voter_links links = {0};
     for (uint32_t from = 0; (from = raft_set_next(voters, from));)
         for (uint32_t to = 0; (to = raft_set_next(voters, to));) {
-            size_t link = from * (scenario->node_count + 1) + to;
-            const struct distribution *latency =
-                &scenario->classes[scenario->link_classes[link]].latency;
-            if (from != to && distribution_min(latency) != distribution_high(latency))
-                return true;
+            if (from == to)
+                continue;
+            size_t at = from * (scenario->node_count + 1) + to;
+            const struct link_class *link = &scenario->classes[scenario->link_classes[at]];
+            uint64_t high = distribution_high(&link->latency);
+            links.differ |= links.slowest && link != links.slowest;
+            links.have_jitter |= distribution_min(&link->latency) != high;
+            links.loss = max_u64(links.loss, link->loss);
+            if (!links.slowest || high > distribution_high(&links.slowest->latency))
+                links.slowest = link;
         }
-    return false;
+    must(links.slowest);
+    return links;
 }
 
 const char *tune_placeholders(const struct tune *tune)
@@ -286,48 +282,27 @@ const char *tune_placeholders(const struct tune *tune)
               placeholders_text(tune->scenario));
 }
 
-/* Describes the link between voters that has the longest delays, and the highest loss of any. */
-static const char *voter_links_text(const struct scenario *scenario)
-{
-    const struct raft_set *voters = &scenario->members.voters;
-    const struct link_class *slowest = NULL;
-    uint64_t loss = 0;
-    bool differ = false;
-    for (uint32_t from = 0; (from = raft_set_next(voters, from));)
-        for (uint32_t to = 0; (to = raft_set_next(voters, to));) {
-            if (from == to)
-                continue;
-            size_t at = from * (scenario->node_count + 1) + to;
-            const struct link_class *link = &scenario->classes[scenario->link_classes[at]];
-            differ |= slowest && link != slowest;
-            loss = max_u64(loss, link->loss);
-            if (!slowest ||
-                distribution_high(&link->latency) > distribution_high(&slowest->latency))
-                slowest = link;
-        }
-    if (!slowest)
-        return "";
-    return str("one-way latency %s%s; %s", distribution_brief(&slowest->latency),
-               IF(differ, " on the slowest link"),
-               loss ? str("loss %s%s", IF(differ, "up to "), probability_text(loss)) : "no loss");
-}
-
 const char *tune_assumed_delays(const struct tune *tune)
 {
     const struct scenario *scenario = tune->scenario;
-    if (!tune->shortens)
-        return "";
-    return str("The shorter timeout rests on the scenario's delays: %s. Use it only if your "
-               "cluster's delays are no longer.",
-               JOIN("; ", voter_links_text(scenario),
-                    str("fsync %s", distribution_brief(&scenario->fsync)),
-                    IF(distribution_high(&scenario->step_time), "processing %s",
-                       distribution_brief(&scenario->step_time))));
+    const struct voter_links links = links_between_voters(scenario);
+    return IF(!tune->broken && chosen_of(tune)->shortens,
+              "The shorter timeout rests on the scenario's delays: one-way latency %s%s; %s; fsync "
+              "%s%s. Use it only if your "
+              "cluster's delays are no longer.",
+              distribution_brief(&links.slowest->latency), IF(links.differ, " on the slowest link"),
+              links.loss
+                  ? str("loss %s%s", IF(links.differ, "up to "), probability_text(links.loss))
+                  : "no loss",
+              distribution_brief(&scenario->fsync),
+              IF(distribution_high(&scenario->step_time), "; processing %s",
+                 distribution_brief(&scenario->step_time)));
 }
 
 const char *tune_disk_warning(const struct tune *tune)
 {
-    return IF(tune->shortens && !distribution_high(&tune->scenario->fsync),
+    return IF(!tune->broken && chosen_of(tune)->shortens &&
+                  !distribution_high(&tune->scenario->fsync),
               "The scenario has no disk delay, but slow writes can depose a leader: set "
               "disk.fsync and tune again.");
 }
@@ -360,20 +335,9 @@ const char *tune_too_good(const struct tune *tune)
 {
     if (tune->placeholders)
         return tune_placeholders(tune);
-    return IF(raft_set_count(&tune->scenario->members.voters) > 1 && !has_jitter(tune->scenario),
+    return IF(!links_between_voters(tune->scenario).have_jitter,
               "The scenario's network has no jitter: no heartbeat is ever late, so short "
               "timeouts look safer than they are.");
-}
-
-const char *tune_jitter_flag(const struct tune *tune)
-{
-    uint64_t ns = distribution_median(&tune->scenario->classes[0].latency);
-    double loss = probability_number(tune->scenario->classes[0].loss);
-    return IF(tune->scenario->class_count == 1 && ns,
-              "--set 'network={%s\"latency\": {\"lognormal\": [\"%s\", 0.2]}, \"loss\": %g}'",
-              IF(tune->scenario->transport_given, "\"transport\": \"%s\", ",
-                 tune->scenario->tcp ? "tcp" : "messages"),
-              duration_write(ns).text, loss > 0 ? loss : 0.001);
 }
 
 const char *tune_basis(const struct tune *tune)
@@ -393,28 +357,4 @@ const char *tune_again_command(const struct tune_report *report)
 {
     return str("%s%s", settings_command(report->settings, report->program, "tune", report->file),
                report->flags);
-}
-
-const char *tune_check_command(const struct tune_report *report)
-{
-    const struct tune *tune = report->tune;
-    return IF(!chosen_of(tune)->present, "%s compare %s%s %s --seeds %" PRIu64 "..%" PRIu64,
-              str_shell(report->program), str_shell(report->file),
-              settings_flags_as(report->settings, "--both"), timer_flags(&chosen_of(tune)->timers),
-              tune->last + 1, tune->last + 2000);
-}
-
-const char *tune_example_command(const struct tune_report *report)
-{
-    const struct tune *tune = report->tune;
-    const struct candidate *shown = NULL;
-    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count;
-         one++)
-        if (*one->needless.cause && one->needless.bounds.high > tune->demands.a_day &&
-            !(shown && shown->present))
-            shown = one;
-    if (!shown)
-        return "";
-    return JOIN(" ", tune_again_command(report), shown->present ? "" : timer_flags(&shown->timers),
-                "--needless");
 }

@@ -1,5 +1,5 @@
-/* Summarises a parameter study in sentences: each parameter's effect, the values at which the
- * outcome changes, and the best combinations. */
+/* Summarises a parameter study in sentences: harms, each parameter's effect, the values at which
+ * the outcome changes, and the best combinations. */
 #include <string.h>
 
 #include "sim/study/matrix/matrix.h"
@@ -76,7 +76,10 @@ static const char *identify_rows(const struct matrix *matrix, uint64_t rows,
     return strs_join(parts, "");
 }
 
-const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, bool is_named)
+/* Returns a phrase that names the parameter combinations in the bit set `rows`, such as "with 3
+ * nodes or 5 nodes", "in every row" or "in 4 of 9 rows". It omits the name of the only parameter if
+ * that `is_named` already. */
+static const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, bool is_named)
 {
     if (rows == matrix_all_rows_mask(matrix))
         return "in every row";
@@ -174,34 +177,14 @@ static const struct metric_delta *opposing_change(const struct matrix *matrix,
                               delta->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
 }
 
-/* Returns clauses about side effects of the change `delta`. The first names another duration that
- * changes much more. The second names a metric that gets worse while this one gets better, or vice
- * versa. Without such a metric, the second clause reports any harm in the better combination. */
-static const char *side_effects(const struct matrix *matrix, const struct metric_delta *delta,
-                                uint32_t axis)
+/* Returns clauses about side effects of the change `delta`: another duration that changes much
+ * more, and a metric that gets worse while this one gets better, or vice versa. */
+static const char *side_effects(const struct matrix *matrix, const struct metric_delta *delta)
 {
-    uint32_t better = delta->rows[delta->rating == RATING_BETTER];
-    const struct metric_delta *larger = matrix_much_larger_change(matrix, delta);
-    const char *also = IF(larger, ", and %s", describe_change(larger));
-    if (opposing_change(matrix, delta))
-        return str("%s, but %s", also, describe_change(opposing_change(matrix, delta)));
-    if (row_harms(matrix, delta->rows[0]) && row_harms(matrix, delta->rows[1]))
-        return str("%s, with harm in both rows", also);
-    if (row_harms(matrix, better))
-        return str("%s, but there is harm at %s", also,
-                   nth_lowest_value_label(matrix, axis, matrix_value_rank(matrix, better, axis)));
-    return also;
-}
-
-/* Returns a sentence on how a parameter changes the number of runs with a harm. The parameter's
- * values come first, in their own clause, so that they are not mistaken for counts of runs. */
-static const char *describe_effect_on_harm(const struct matrix *matrix, uint32_t axis)
-{
-    const struct metric_delta *delta = matrix->trends[axis].delta;
-    return str("When %s changes from %s to %s%s, %s%s.", matrix->report->axes[axis].title,
-               bare_value(matrix, delta->rows[0], axis), bare_value(matrix, delta->rows[1], axis),
-               other_parameters(matrix, delta->rows[0], axis), describe_change(delta),
-               side_effects(matrix, delta, axis));
+    const struct metric_delta *larger = matrix_much_larger_change(matrix, delta),
+                              *opposing = opposing_change(matrix, delta);
+    return str("%s%s", IF(larger, ", and %s", describe_change(larger)),
+               IF(opposing, ", but %s", describe_change(opposing)));
 }
 
 /* Returns a sentence on the largest change that parameter `axis` causes, such as "Failover rises
@@ -210,6 +193,14 @@ static const char *describe_parameter_effect(const struct matrix *matrix, uint32
 {
     const struct trend *trend = &matrix->trends[axis];
     const struct metric_delta *first = trend->delta, *second = trend->reverse;
+    /* The parameter's values get their own clause, so that they are not mistaken for counts of
+     * runs. */
+    if (first->metric->source == JUDGED_BY_HARM)
+        return str("When %s changes from %s to %s%s, %s%s.", matrix->report->axes[axis].title,
+                   bare_value(matrix, first->rows[0], axis),
+                   bare_value(matrix, first->rows[1], axis),
+                   other_parameters(matrix, first->rows[0], axis), describe_change(first),
+                   side_effects(matrix, first));
     bool numeric = matrix->scales[axis].numeric;
     bool in_line =
         second && rows_differ_only_in_parameter(matrix, first->rows[0], second->rows[0], axis);
@@ -228,7 +219,7 @@ static const char *describe_parameter_effect(const struct matrix *matrix, uint32
             matrix->report->axes[axis].title, IF(*first->statistic != 'p', "the "),
             first->statistic, from_to_phrase(matrix, first, axis));
     if (!second)
-        return str("%s%s.", effect, side_effects(matrix, first, axis));
+        return str("%s%s.", effect, side_effects(matrix, first));
     if (second->rows[0] == first->rows[1])
         return str("%s, then to %s.", effect, end_of_change(matrix, second, axis, 1));
     return str("%s, %s %s.", effect, in_line ? "then" : "but",
@@ -309,9 +300,7 @@ static const char *describe_all_effects(const struct matrix *matrix)
         for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
             if (matrix->trends[axis].delta &&
                 matrix->trends[axis].delta->metric == &matrix->metrics[i])
-                strs_add(&sentences, matrix->metrics[i].source == JUDGED_BY_HARM
-                                         ? describe_effect_on_harm(matrix, axis)
-                                         : describe_parameter_effect(matrix, axis));
+                strs_add(&sentences, describe_parameter_effect(matrix, axis));
     if (!sentences.count)
         strs_add(&sentences, describe_metric_range(matrix));
     for (uint32_t axis = 0; are_effects_judged(matrix) && axis < matrix->report->axis_count; axis++)
@@ -473,12 +462,85 @@ static const char *describe_trade_off(const struct matrix *matrix)
                      describe_gain_and_loss(matrix, from, to));
 }
 
-/* Returns sentences on each parameter's effect, and on the best and worst combinations. */
-const char *matrix_findings_text(const struct matrix *matrix)
+/* ---- harms and undecided runs ---- */
+
+/* Returns a warning about parameter combinations with undecided runs. Their statistics may be
+ * incomplete, because such runs can stop early. */
+static const char *describe_undecided_rows(const struct matrix *matrix)
 {
-    const char *effects = describe_all_effects(matrix);
+    uint64_t undecided = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (sweep_worst_run(row_sweep(matrix, row)) == VERDICT_UNDECIDED)
+            undecided |= row_bit(row);
+    uint32_t rows = rows_count(undecided), first = rows ? first_row_in_set(undecided) : 0;
+    const struct sweep *sweep = row_sweep(matrix, first);
+    return IF(rows, "At %s, %s ended undecided%s.", matrix_row_name(matrix, first),
+              format_runs_out_of_total(sweep->verdicts[VERDICT_UNDECIDED], sweep->runs),
+              IF(rows > 1, ", as did some runs in %s", str_counted(rows - 1, "other row")));
+}
+
+/* Returns how many runs had this harm. Also names its parameter combinations, unless they are the
+ * same as those with any harm. */
+static const char *describe_harm(const struct matrix *matrix, enum harm_id harm)
+{
+    const struct runs *runs = matrix->report->runs;
+    uint64_t most = 0, fewest = UINT64_MAX, rows = 0;
+    struct lost_writes lost = {0};
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        uint64_t own = row_sweep(matrix, row)->harms[harm].runs;
+        lost_writes_add(&lost, row_sweep(matrix, row)->lost);
+        rows |= own ? row_bit(row) : 0;
+        most = max_u64(most, own);
+        fewest = own ? min_u64(fewest, own) : fewest;
+    }
+    bool is_named = matrix->harmed != matrix_all_rows_mask(matrix);
+    const char *subject =
+        fewest < most ? str("up to %s of %s", str_count(most), str_counted(runs->done, "run"))
+                      : format_runs_out_of_total(most, runs->done);
+    return str("%s %s%s", subject, harm_phrase_with_split(harm, runs_failed_library(runs), lost),
+               IF(rows != matrix->harmed, " (%s)", matrix_describe_rows(matrix, rows, is_named)));
+}
+
+/* Returns a sentence that names the parameter combinations with a harm, and each harm, the most
+ * serious first. */
+static const char *describe_harms(const struct matrix *matrix)
+{
+    uint32_t harms = 0, outweighed = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        harms |= row_harms(matrix, row);
+        outweighed |= row_sweep(matrix, row)->outweighed;
+    }
+    struct strs clauses = {0};
+    while (harms)
+        strs_add(&clauses, describe_harm(matrix, harms_pop_most_serious(&harms, outweighed)));
+    return IF(clauses.count, "Harm %s: %s.", matrix_describe_rows(matrix, matrix->harmed, false),
+              strs_join(clauses, "; "));
+}
+
+static const char *describe_failed_sweep_check(const struct matrix *matrix)
+{
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        const struct variant *variant = matrix_row_variant(matrix, row);
+        if (row_misses_limit(matrix, row) &&
+            !objectives_find(&variant->objectives, OBJECTIVE_MISSED))
+            return str("At %s, %s fails (%s).", matrix_row_name(matrix, row), variant->missed.name,
+                       variant->missed.value);
+    }
+    return "";
+}
+
+const char *matrix_summary(const struct matrix *matrix)
+{
+    if (!matrix->metric_count)
+        return "";
     const char *worst = describe_rows(matrix, matrix->extremes.worst, "");
-    return SENTENCES(effects, describe_weaker_acks(matrix), describe_safe_values(matrix),
-                     matrix->extremes.traded ? describe_trade_off(matrix) : "",
-                     describe_best_rows(matrix), IF(*worst, "Worst: %s.", worst));
+    return SENTENCES(
+        describe_undecided_rows(matrix),
+        IF(matrix->has_named && !matrix->metrics[0].named,
+           "These runs have no value for --metric, so nothing was judged."),
+        describe_harms(matrix), describe_failed_sweep_check(matrix), describe_all_effects(matrix),
+        describe_weaker_acks(matrix), describe_safe_values(matrix),
+        matrix->extremes.traded ? describe_trade_off(matrix) : "", describe_best_rows(matrix),
+        IF(*worst, "Worst: %s.", worst),
+        IF(!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS, "No harm was found."));
 }
