@@ -40,11 +40,11 @@ holds "both sides gave the same runs" \
 compare "the same in the terminal" 0 --set cluster.raft.pre_vote=true --seeds 1..20
 holds "says that the runs are identical" judged SAME "identical runs"
 
-compare "shares that both end in a half" 0 -v --seeds 8001..10000 --set cluster.raft.pre_vote=false
-holds "add up to 100 %" python3 -c "
+compare "the pairs that got faster and slower" 0 -v --seeds 8001..10000 --set cluster.raft.pre_vote=false
+holds "add up to all pairs" python3 -c "
 import re
-shares = re.findall(r'([0-9.]+) % of the pairs', open('$folder/out').read())
-assert len(shares) == 2 and abs(sum(map(float, shares)) - 100) < 0.01, shares"
+counts = re.findall(r'in ([0-9]+) of 2000 pairs', open('$folder/out').read().replace(',', ''))
+assert len(counts) == 2 and sum(map(int, counts)) == 2000, counts"
 
 matrix() # workers
 {

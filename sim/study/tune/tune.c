@@ -296,18 +296,6 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     scenario_close(&plan);
 }
 
-/* Keeps the sentence of one of the vetoes of shorter.h. */
-static bool ask_veto(const struct tune *tune, struct candidate *candidate,
-                     const char *(*veto)(const struct scenario *, const struct scenario *))
-{
-    struct scenario plan;
-    read_with_timers(tune, candidate, &plan);
-    const char *why = veto(tune->scenario, &plan);
-    sentence_copy(candidate->veto, why ? why : "");
-    scenario_close(&plan);
-    return why != NULL;
-}
-
 /* The best of those that pass the veto and that the judge of a change lets pass. The present timers
  * do, so there is one. */
 static uint32_t choose_harmless(struct tune *tune)
@@ -318,23 +306,17 @@ static uint32_t choose_harmless(struct tune *tune)
         if (candidate->present || candidate->tried || interrupt_signal())
             return best;
         candidate->tried = true;
-        if (!ask_veto(tune, candidate, why_shorter_is_vetoed))
+        struct scenario plan;
+        read_with_timers(tune, candidate, &plan);
+        const char *veto = why_shorter_is_vetoed(tune->scenario, &plan);
+        sentence_copy(candidate->veto, veto ? veto : "");
+        scenario_close(&plan);
+        if (!veto)
             run_whole(tune, candidate);
     }
 }
 
 /* ---- which settings are worth their crashes ---- */
-
-/* Options that the file gives, to some nodes alone or beside the timers, may forbid some timers. */
-static bool can_be_read(const struct tune *tune, const struct candidate *candidate)
-{
-    struct scenario plan, whole = {0};
-    bool ok = experiment_plan(tune->scenario, candidate, CRASH_OF_LEADER, NS_PER_S, &plan) &&
-              experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &whole);
-    scenario_close(&plan);
-    scenario_close(&whole);
-    return ok;
-}
 
 struct needless_request tune_request(const struct tune *tune)
 {
@@ -347,17 +329,31 @@ struct needless_request tune_request(const struct tune *tune)
                                      .jobs = tune->jobs};
 }
 
-static void measure_needless(struct tune *tune, struct candidate *candidate)
+/* Measures all that needs no crashes. Returns false if the candidate is to be dropped: options that
+ * the file gives, to some nodes alone or beside the timers, may forbid its timers. On placeholder
+ * delays no shorter timeout stays either, because its figures would tempt. */
+static bool measure_at_rest(struct tune *tune, struct candidate *one)
 {
-    struct scenario plan;
-    struct needless_request request = tune_request(tune);
-    read_with_timers(tune, candidate, &plan);
-    request.scenario = &plan;
-    request.hits = candidate->present ? request.hits : 0;
-    candidate->needless = needless_estimate(&request);
-    tune->sampled_events += candidate->needless.events;
-    tune->lost += candidate->needless.lost;
+    struct scenario plan, crash = {0};
+    bool stays = experiment_plan(tune->scenario, one, WHOLE_SCENARIO, 0, &plan) &&
+                 experiment_plan(tune->scenario, one, CRASH_OF_LEADER, NS_PER_S, &crash) &&
+                 !(tune->placeholders && shortens_timeouts(tune->scenario, &plan));
+    stays |= one->present;
+    if (stays) {
+        const char *veto = why_quick_checks_fail(tune->scenario, &plan);
+        struct needless_request request = tune_request(tune);
+        request.scenario = &plan;
+        request.hits = one->present ? request.hits : 0;
+        sentence_copy(one->veto, veto ? veto : "");
+        one->tolerated_pause_ns = tolerated_pause_ns(tune->scenario, &one->timers);
+        one->below_floor = why_below_recommended(tune->scenario, least_timeout_ns(&one->timers));
+        one->needless = needless_estimate(&request);
+        tune->sampled_events += one->needless.events;
+        tune->lost += one->needless.lost;
+    }
     scenario_close(&plan);
+    scenario_close(&crash);
+    return stays;
 }
 
 static bool is_ruled_out(const struct tune *tune, const struct candidate *candidate)
@@ -367,29 +363,17 @@ static bool is_ruled_out(const struct tune *tune, const struct candidate *candid
            needless_verdict(&candidate->needless, tune->demands.a_day) == NEEDLESS_TOO_MANY;
 }
 
-/* The veto on placeholder delays: it rejects every shorter timeout. */
-static const char *veto_any_shorter(const struct scenario *before, const struct scenario *after)
-{
-    return shortens_timeouts(before, after) ? placeholders_text(before) : NULL;
-}
-
 /* Goes from the longest timeout down. The first that is ruled out stays, to show where the search
- * ends, and those below it are dropped; so does the second whose rate is unknown. On placeholder
- * delays no shorter one stays: its figures would tempt. Returns how many may do. */
+ * ends, and those below it are dropped; so does the second whose rate is unknown. Returns how many
+ * may do. */
 static uint32_t screen(struct tune *tune, uint32_t from)
 {
     uint32_t kept = tune->count, open = 0, unknown = 0;
     bool ended = false;
     for (uint32_t i = tune->count; i-- > from && !interrupt_signal();) {
         struct candidate *one = &tune->candidates[i];
-        if (!one->present && (ended || !can_be_read(tune, one)))
+        if ((ended && !one->present) || !measure_at_rest(tune, one))
             continue;
-        if (tune->placeholders && ask_veto(tune, one, veto_any_shorter))
-            continue;
-        ask_veto(tune, one, why_quick_checks_fail);
-        one->tolerated_pause_ns = tolerated_pause_ns(tune->scenario, &one->timers);
-        one->below_floor = why_below_recommended(tune->scenario, least_timeout_ns(&one->timers));
-        measure_needless(tune, one);
         bool out = is_ruled_out(tune, one),
              meets = one->needless.bounds.high <= tune->demands.a_day;
         open += !out && meets;
