@@ -13,8 +13,6 @@ static void add_refusal(struct suite_case *one, enum suite_kind kind, const char
                                                   .seed = UINT64_MAX});
 }
 
-/* The check ignores --strict: that flag would make the scenario differ from the saved one, and turn
- * old harms into new failures. */
 void suite_baseline_open(struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = &one->baseline;
@@ -22,6 +20,8 @@ void suite_baseline_open(struct suite *suite, struct suite_case *one)
     one->has_baseline = !suite->quick && !one->swarm && baseline_exists(one->scenario.file);
     if (!one->has_baseline)
         return;
+    /* The check ignores --strict: that flag would make the scenario differ from the saved one, and
+     * turn old harms into new failures. */
     *check = (struct baseline_check){&one->gated,
                                      &suite->lenient,
                                      .may_add_seeds = !suite->runs,
