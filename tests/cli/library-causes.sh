@@ -171,6 +171,10 @@ build_library buggy '/^    if \(node->now_ns >= node->transfer_ns/,+1 d'
 test_buggy "a transfer to a dead node must be given up" 4 transfer-to-a-dead-node --runs 2
 build_library buggy 's/node->start.check_quorum && node->now_ns/0 \&\& &/'
 test_buggy "a leader that checks its quorum must step down without one" 1 leader-loses-quorum --runs 2
+build_library buggy 's/^    propose\(node, command\);/& reset_timer(node);/'
+test_buggy "  also while commands postpone its heartbeats" 1 leader-loses-quorum --runs 2
+build_library buggy 's/wake\(node->sim, node->now_ns \+ wait_ns/& * (node->state.term > 9 \&\& !node->state.leader ? 16 : 1)/'
+test_buggy "failed elections must not delay the one that can succeed" 1 quorum-returns --runs 6
 build_library buggy "$keeps_newer_log"
 test_buggy "a log of a newer term must give way to a snapshot" 3 snapshot-of-an-older-term --runs 4
 tells "  or data is lost" 'data was lost'
