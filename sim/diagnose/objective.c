@@ -238,6 +238,8 @@ const char *describe_incident_objective(const struct incident_objective *objecti
     switch (objective->result) {
     case INCIDENT_NO_ADVICE:
         return NO_TEST "no setting is advised.";
+    case INCIDENT_NO_LEADER:
+        return "The scenario needs none: it fails until you edit its faults to match the repair.";
     case INCIDENT_ADVICE_FAILS:
         return str(NO_TEST "it would not pass even with %s.", advice);
     case INCIDENT_NOT_SEPARATED:

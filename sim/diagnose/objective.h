@@ -15,6 +15,7 @@ struct advised_settings {
 struct incident_objective {
     enum {
         INCIDENT_NO_ADVICE,
+        INCIDENT_NO_LEADER,    /* the scenario elects no leader, so it fails without an objective */
         INCIDENT_ADVICE_FAILS, /* a run fails with the advice, or is undecided */
         INCIDENT_NOT_SEPARATED,
         INCIDENT_SEPARATED

@@ -33,7 +33,7 @@ struct replay {
     size_t anchor_count;
     uint64_t duration_ns;
     bool idle;                     /* no client writes, so an absent member's log stays current */
-    uint64_t members[MEMBERS_MAX]; /* the ids of the members that become n1, n2 and so on */
+    uint64_t members[MEMBERS_MAX]; /* the ids of n1, n2 and so on; 0 if the logs have none */
     uint32_t member_count;
     struct fault faults[FAULTS_MAX];
     uint32_t fault_count;
@@ -401,6 +401,10 @@ static void add_scenario_description(const struct replay *replay, struct text *t
              day.day, clock_text((struct time_range){origin_ns, origin_ns}));
     for (uint32_t i = 0; i < replay->member_count; i++) {
         text_add(text, "%s n%u is ", i ? "," : "", i + 1);
+        if (!replay->members[i]) {
+            text_add(text, "not in the logs");
+            continue;
+        }
         /* Control characters are escaped already. */
         for (const char *at = full_name(logs, replay->members[i]); *at; at++)
             text_add(text, "%s%c", *at == '"' || *at == '\\' ? "\\" : "", *at);
@@ -421,6 +425,9 @@ static size_t count_unknown_causes(const struct incident *incident)
 static const char *unknown_cause_note(const struct incident *incident)
 {
     size_t count = count_unknown_causes(incident);
+    if (!incident->leadership_count)
+        return " Its faults are a guess: it stops the members that were down, and cuts all links "
+               "if the others could form a quorum.";
     return IF(count,
               " The cause of %s is unknown. The scenario pauses the leader instead, so advice "
               "about pauses may not apply.",
@@ -433,7 +440,7 @@ static void write_scenario(const struct replay *replay, uint64_t seed, const cha
 {
     text_add(text, "{\n  \"name\": \"" REPLAY_NAME "\",\n  \"description\": \"");
     add_scenario_description(replay, text);
-    if (count_unknown_causes(replay->incident))
+    if (*unknown_cause_note(replay->incident))
         text_add(text, ".%s", unknown_cause_note(replay->incident));
     text_add(text, "\",\n  \"seed\": %" PRIu64 ",\n  \"duration\": \"%" PRIu64 "ms\",\n", seed,
              replay->duration_ns / NS_PER_MS);
@@ -451,9 +458,9 @@ static void write_scenario(const struct replay *replay, uint64_t seed, const cha
                  fault->at_ns / NS_PER_MS, fault->name);
         if (fault->any_follower)
             text_add(text, ", \"node\": \"follower\"");
-        else if (strcmp(fault->name, "transfer") != 0 && fault->node)
+        else if (fault->node)
             text_add(text, ", \"node\": \"n%u\"", node_number_of(replay, fault->node));
-        else if (strcmp(fault->name, "transfer") != 0)
+        else if (!strs_contain(STRS("transfer", "cut"), fault->name))
             text_add(text, ", \"node\": \"leader\"");
         text_add(text, "%s", fault->more);
         if (fault->for_ns)
@@ -563,12 +570,37 @@ static bool keep_best_seed(void *context, uint64_t job, const struct bytes *resu
 
 /* ---- building the replay ---- */
 
+/* Plans a cluster that never elects a leader. Members that the logs show to be down are down from
+ * the start. If the others could still form a quorum, all links are cut. */
+static void plan_replay_without_leader(struct replay *replay)
+{
+    const struct incident *incident = replay->incident;
+    build_time_mapping(replay, incident->logs->facts[0].low_ns);
+    replay->duration_ns = max_u64(scenario_time_ns(replay, incident->end.at_ns),
+                                  QUIET_TIMEOUTS * replay->settings->election_ns);
+    collect_initial_members(replay);
+    uint32_t logged = replay->member_count;
+    uint32_t voters =
+        incident->voters_known ? incident->voters : (uint32_t)max_u64(incident->voters, 3);
+    replay->member_count = (uint32_t)min_u64(max_u64(logged, voters), MEMBERS_MAX);
+    for (uint32_t i = 0; i < logged; i++)
+        if (member_state_of(&incident->end, incident->logs, replay->members[i])->presence ==
+            PRESENCE_DOWN)
+            add_fault(replay, "crash", replay->members[i], 0, 0);
+    if (replay->member_count - replay->fault_count > replay->member_count / 2)
+        add_fault(replay, "cut", 0, 0, 0)->more = ", \"from\": \"all\", \"to\": \"all\"";
+}
+
 static void plan_replay_from_incident(struct replay *replay, const struct incident *incident,
                                       const struct logged_settings *settings)
 {
     const struct logs *logs = incident->logs;
-    uint64_t first_ns = logs->facts[incident->leaderships[0].at].low_ns;
     *replay = (struct replay){.incident = incident, .settings = settings};
+    if (!incident->leadership_count) {
+        plan_replay_without_leader(replay);
+        return;
+    }
+    uint64_t first_ns = logs->facts[incident->leaderships[0].at].low_ns;
     build_time_mapping(replay, incident->begins_cold ? incident->outages[0].low_ns
                                                      : first_ns - 2 * settings->election_ns);
     uint64_t last_ns =
@@ -635,6 +667,8 @@ bool build_replay_scenario(const struct incident *incident, const struct logged_
 
 static const char *describe_match(const struct incident *incident, const struct likeness *likeness)
 {
+    if (!incident->leadership_count)
+        return "Like the logs, the scenario has no leader.";
     if (likeness->alike < incident->leadership_count)
         return str("No seed elected the same leaders in the same terms. The closest seed matches "
                    "the first %u of %zu leaders.",
@@ -647,15 +681,23 @@ static const char *describe_match(const struct incident *incident, const struct 
                short_span(likeness->apart_ns).text);
 }
 
+static bool is_any_member_leaderless(const struct incident *incident)
+{
+    for (size_t i = 0; i < incident->logs->member_count; i++)
+        if (incident->end.member_states[i].activity == ACTIVITY_LEADERLESS)
+            return incident->end.leading != LEADING_YES;
+    return false;
+}
+
 bool prepare_replay_file(struct replay_file *file, const struct incident *incident,
                          const struct logged_settings *settings, struct advised_settings advised,
                          struct error *error)
 {
-    if (!incident->leadership_count)
-        return refuse(error,
-                      "--scenario: these logs show no leader, so there is nothing to replay");
+    if (!incident->leadership_count && !is_any_member_leaderless(incident))
+        return refuse(error, "--scenario: these logs show no leader and no member that lacks one, "
+                             "so there is nothing to replay");
     struct replay *replay = allocate(1, sizeof *replay);
-    struct likeness best = {0};
+    struct likeness best = {.seed = 1};
     struct scenario logged = {0}, with_file = {0};
     bool file_differs = settings->file && settings->logged_keys.count;
     plan_replay_from_incident(replay, incident, settings);
@@ -669,8 +711,10 @@ bool prepare_replay_file(struct replay_file *file, const struct incident *incide
         struct text text = {0};
         const char *raft =
             settings->file ? raft_following_file(settings, file->path) : raft_as_logged(settings);
-        file->objective = find_incident_objective(&logged, file_differs ? &with_file : NULL,
-                                                  advised, file->most_seeds);
+        file->objective = (struct incident_objective){.result = INCIDENT_NO_LEADER};
+        if (incident->leadership_count)
+            file->objective = find_incident_objective(&logged, file_differs ? &with_file : NULL,
+                                                      advised, file->most_seeds);
         write_scenario(replay, best.seed, raft, &file->objective, &text);
         file->text = str_take(&text);
         file->match = str("%s%s%s", describe_match(incident, &best), unknown_cause_note(incident),

@@ -30,6 +30,16 @@ start_etcd_logs()
 }
 diagnose() { "$program" diagnose --runs 6 "$@" >out 2>err; }
 
+# ---- no leader in the logs ----
+
+for term in 1 2 3 4; do echo "Mar 04 10:00:0$((2 * term)).100 INFO became candidate at term 2$term"; done >candidate.log
+diagnose candidate.log --scenario tests/never.json
+tells "a cluster that never had a leader becomes a scenario" "asked for votes in terms 21 to 24" "Its faults are a guess"
+expect "  which fails" 1 "$program" test tests/never.json
+expect "  until its faults are repaired" 0 "$program" test tests/never.json --set 'timeline[0].skip=true'
+expect "a scenario that cannot be written is an error" 74 "$program" diagnose candidate.log --scenario missing/never.json
+tells "  but the diagnosis is still printed" "asked for votes in terms 21 to 24"
+
 # ---- a member comes back with a higher term ----
 
 start_etcd_logs

@@ -86,7 +86,8 @@ static void print_settings_and_scenario(const char *program, const struct diagno
         DOC_SAY(&doc, replay->match, .label = "scenario", .indent = 11, .gap = true);
         DOC_SAY(&doc, describe_incident_objective(&replay->objective), .label = "objective",
                 .indent = 11);
-        if (replay->objective.result == INCIDENT_SEPARATED)
+        if (replay->objective.result == INCIDENT_SEPARATED ||
+            replay->objective.result == INCIDENT_NO_LEADER)
             DOC_COMMAND(&doc, str("%s test %s", program, path), .label = "test", .indent = 11);
         DOC_COMMAND(&doc, str("%s explain %s", program, path), .label = "explain", .indent = 11);
     }
@@ -161,8 +162,8 @@ static bool refuse_empty_window(const struct logs *logs, struct error *error)
                   since_and_until_flags(logs), date_range_text(logs));
 }
 
-/* Prepares the advice, writes the requested files, and prints the diagnosis. Returns the exit
- * status. */
+/* Prepares the advice, writes the requested files, and prints the diagnosis, even if a file
+ * could not be written. Returns the exit status. */
 static int report_incident(const struct diagnose_flags *given, char **argv,
                            struct incident *incident)
 {
@@ -174,24 +175,31 @@ static int report_incident(const struct diagnose_flags *given, char **argv,
         !logged_settings_read(&settings, incident, given->settings, &error))
         return command_fail("diagnose", STATUS_USAGE, error.text);
     const struct advised_settings advised = prepare_outage_advice(incident, &settings, seeds);
+    int failure = 0;
     if (replay.path && !prepare_replay_file(&replay, incident, &settings, advised, &error))
-        return command_fail("diagnose", STATUS_USAGE, error.text);
-    if ((replay.path && !write_scenario_output(replay.path, replay.text, &error)) ||
-        (given->page && !write_html_timeline(incident, given->page, argv, &error)))
-        return command_fail("diagnose", STATUS_OUTPUT, error.text);
+        failure = STATUS_USAGE;
+    else if (replay.path && !write_scenario_output(replay.path, replay.text, &error))
+        failure = STATUS_OUTPUT;
+    bool has_scenario = replay.path && !failure;
+    bool has_page = given->page && write_html_timeline(incident, given->page, argv, &error);
+    if (given->page && !has_page)
+        failure = STATUS_OUTPUT;
     const struct diagnosis diagnosis = {incident,
                                         terminal_columns(),
                                         colour_wanted(given->colour),
                                         stdout,
                                         given->verbose,
                                         .settings = settings.file ? &settings : NULL,
-                                        .replay = replay.path ? &replay : NULL};
+                                        .replay = has_scenario ? &replay : NULL};
     (given->json ? print_diagnosis_json : print_diagnosis_text)(&diagnosis);
     print_skipped(incident->logs, given->folder, given->json ? stderr : stdout);
     if (!given->json)
         print_settings_and_scenario(argv[0], &diagnosis);
-    if (given->page && !given->json)
+    if (has_page && !given->json)
         printf("\npage       %s\n", str_escaped(given->page));
+    fflush(stdout);
+    if (failure)
+        return command_fail("diagnose", failure, error.text);
     return verdict_status(diagnosis_is_inconclusive(incident) ? VERDICT_UNDECIDED : VERDICT_PASS);
 }
 
