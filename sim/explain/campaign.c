@@ -68,9 +68,9 @@ enum request_outcome vote_request_outcome(const struct campaign *campaign,
 }
 
 static const struct {
-    const char *name, *counted, *words;
+    const char *name, *words;
 } answer_phrases[] = {
-#define X(id, name, counted, words) {name, counted, words},
+#define X(id, name, words) {name, words},
     ANSWERS(X)
 #undef X
 };
@@ -101,59 +101,6 @@ struct raft_set votes_of(const struct explain *explain, uint32_t at)
     return votes;
 }
 
-void answers_add(const struct explain *explain, uint32_t campaign, struct answers *answers)
-{
-    const struct campaign_start *start = &explain->watch->starts[campaign];
-    for (uint32_t i = 0; i < start->count; i++) {
-        const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
-        answers->count[vote_request_outcome(&explain->page.campaigns[campaign], ballot)]++;
-        answers->all++;
-    }
-}
-
-/* Removes the most frequent outcome from `answers` and returns it. */
-static size_t take_most_frequent(struct answers *answers)
-{
-    size_t most = 0;
-    for (size_t i = 1; i < ANSWER_COUNT; i++)
-        most = answers->count[i] > answers->count[most] ? i : most;
-    answers->all -= answers->count[most];
-    answers->count[most] = 0;
-    return most;
-}
-
-static const char *all_requests_text(uint64_t count)
-{
-    return count == 1   ? "The only vote request"
-           : count == 2 ? "Both vote requests"
-                        : str("All %s vote requests", str_count(count));
-}
-
-const char *answers_text(const struct explain *explain, const struct answers *answers)
-{
-    enum { PER_SENTENCE = 3 };
-    struct strs parts = {0};
-    uint32_t kinds = 0;
-    for (int i = 0; i < ANSWER_COUNT; i++)
-        kinds += answers->count[i] > 0;
-    for (struct answers left = *answers; left.all;) {
-        size_t most = take_most_frequent(&left);
-        uint64_t count = answers->count[most];
-        const char *subject;
-        if (kinds == 1)
-            subject = all_requests_text(count);
-        else if (!parts.count)
-            subject = str("Of the %s vote requests, %s", str_count(answers->all), str_count(count));
-        else if (kinds > PER_SENTENCE)
-            subject = count == 1 ? "Another request" : str("Another %s requests", str_count(count));
-        else
-            subject = str("%s%s", IF(!left.all, "and "), str_count(count));
-        strs_add(&parts,
-                 str("%s %s", subject, phrase_text(explain, answer_phrases[most].counted, count)));
-    }
-    return IF(parts.count, "%s.", strs_join(parts, kinds > PER_SENTENCE ? ". " : ", "));
-}
-
 /* ---- why it asked ---- */
 
 const struct campaign *first_campaign_of_term(const struct explain *explain, uint64_t term)
@@ -162,6 +109,17 @@ const struct campaign *first_campaign_of_term(const struct explain *explain, uin
         const struct campaign *campaign = &explain->page.campaigns[i];
         if (campaign->term == term && !campaign->prevote)
             return campaign;
+    }
+    return NULL;
+}
+
+const struct campaign *last_election_won(const struct explain *explain, uint32_t node,
+                                         uint64_t at_ns)
+{
+    for (uint32_t i = explain->page.campaign_count; i-- > 0;) {
+        const struct campaign *one = &explain->page.campaigns[i];
+        if (one->node == node && one->won && !one->prevote && one->ended_ns <= at_ns)
+            return one;
     }
     return NULL;
 }
@@ -341,7 +299,7 @@ static const char *group_text(const struct explain *explain, uint32_t at,
                          : "");
 }
 
-static const char *refusals_text(const struct explain *explain, uint32_t at)
+const char *refusals_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];

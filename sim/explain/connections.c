@@ -18,11 +18,6 @@ static bool is_dial_failure(enum disconnect failure)
            failure != DISCONNECT_TIMEOUT;
 }
 
-static uint32_t dialed_node(const struct message_wait *wait)
-{
-    return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
-}
-
 /* Returns what is known about a packet's delay, to follow the reason for the delay. */
 static const char *packet_delay_detail(const struct explain *explain,
                                        const struct message_wait *wait)
@@ -52,7 +47,8 @@ const char *delay_phrase_text(const struct explain *explain, const struct messag
         return fate;
     if (is_dial_failure(wait->failure))
         return str("%s. %s could not dial %s (%s)", fate, name_of(explain, wait->dialer),
-                   name_of(explain, dialed_node(wait)), disconnect_reason_name(wait->failure));
+                   name_of(explain, wait->dialer == stall->node ? stall->peer : stall->node),
+                   disconnect_reason_name(wait->failure));
     if (wait->failure)
         return str("%s (%s)", fate, disconnect_reason_name(wait->failure));
     return JOIN(" ", fate, IF(stall->detail == STALL_NONE, "when its connection closed"));
@@ -181,42 +177,6 @@ const char *disconnect_text(const struct explain *explain, const struct record *
                name_of(explain, disconnect->peer), record_detail_name(disconnect));
 }
 
-/* Describes failed dials, as in "n1 could not dial n2 and n3 (bad certificate), starting at
- * 1.000 s." */
-static const char *dial_failure_text(const struct explain *explain, const struct record *first)
-{
-    const struct waits *waits = &explain->watch->waits;
-    struct raft_set peers = {{0}};
-    for (size_t i = 0; i < waits->disconnect_count; i++)
-        if (waits->disconnects[i].node == first->node &&
-            waits->disconnects[i].detail == first->detail)
-            raft_set_add(&peers, waits->disconnects[i].peer);
-    return str("%s could not dial %s (%s), starting at %s.", name_of(explain, first->node),
-               names_text(explain, &peers), record_detail_name(first), str_at(first->at_ns));
-}
-
-/* Adds a line for each node and reason for which dials failed, up to WAITS_SHOWN. */
-static void add_dial_failure_lines(const struct explain *explain, struct lines *lines)
-{
-    const struct waits *waits = &explain->watch->waits;
-    struct map reported = {0};
-    uint32_t count = 0;
-    for (size_t i = 0; i < waits->disconnect_count; i++) {
-        const struct record *record = &waits->disconnects[i];
-        if (!is_dial_failure(record->detail) ||
-            *map_put(&reported, record->node, record->detail, i) != i)
-            continue;
-        if (count < WAITS_SHOWN)
-            lines_add(lines, count ? "" : "dials", dial_failure_text(explain, record));
-        count++;
-    }
-    if (count > WAITS_SHOWN)
-        lines_add(
-            lines, "..",
-            str("The list omits %s.", format_count_of_others(count - WAITS_SHOWN, "failure")));
-    map_close(&reported);
-}
-
 void add_current_delay_lines(const struct explain *explain, struct lines *lines)
 {
     enum { LINKS_SHOWN = 6 };
@@ -237,5 +197,4 @@ void add_current_delay_lines(const struct explain *explain, struct lines *lines)
         lines_add(lines, "..",
                   str("Messages are waiting on %s.",
                       format_count_of_others(count - LINKS_SHOWN, "link")));
-    add_dial_failure_lines(explain, lines);
 }

@@ -33,7 +33,7 @@ struct found_delays delays_of_new_leader(const struct explain *explain, uint32_t
 
 /* Returns a clause such as "n1 could not dial n2 (bad certificate)" for a RECORD_DISCONNECTED. */
 const char *disconnect_text(const struct explain *explain, const struct record *disconnect);
-/* Lists the messages that are currently delayed, and the dials that have failed so far. */
+/* Lists the messages that are currently delayed. */
 void add_current_delay_lines(const struct explain *explain, struct lines *lines);
 
 #endif

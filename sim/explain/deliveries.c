@@ -208,12 +208,6 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
                                   const struct record *record)
 {
     struct deliveries *all = state;
-    if (record->kind == RECORD_PRODUCE_GIVEN_UP) {
-        all->given_up = make_room(all->given_up, &all->given_up_room, all->given_up_count + 1,
-                                  sizeof *all->given_up);
-        all->given_up[all->given_up_count++] =
-            (struct given_up){record->at_ns, (uint32_t)record->index};
-    }
     if (record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED)
         update_stage_from_message(get_or_add_pending_record(all, record->value), record);
     else if (record->kind != RECORD_PRODUCED)
@@ -304,17 +298,7 @@ void deliveries_close(struct deliveries *all)
     free(all->items);
     free(all->pending);
     free(all->lookups);
-    free(all->given_up);
     packed_close(&all->records);
-}
-
-uint64_t count_given_up(const struct deliveries *all, uint32_t partition, uint64_t from_ns,
-                        uint64_t to_ns)
-{
-    uint64_t count = 0;
-    for (size_t i = 0; i < all->given_up_count && all->given_up[i].at_ns <= to_ns; i++)
-        count += all->given_up[i].partition == partition && all->given_up[i].at_ns > from_ns;
-    return count;
 }
 
 const struct metadata_request *find_slow_metadata_request(const struct deliveries *all,

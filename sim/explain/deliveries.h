@@ -64,20 +64,12 @@ struct deliveries {
      * requests that were slow or timed out are appended after them. */
     struct metadata_request *lookups;
     size_t lookup_count, lookup_room;
-    struct given_up {
-        uint64_t at_ns;
-        uint32_t partition;
-    } * given_up; /* the records that a producer gave up on, oldest first */
-    size_t given_up_count, given_up_room;
 };
 
 /* Subscribes to a cluster that has topics. */
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster);
 void deliveries_close(struct deliveries *all);
 
-/* Counts the partition's records that a producer gave up on in the period. */
-uint64_t count_given_up(const struct deliveries *all, uint32_t partition, uint64_t from_ns,
-                        uint64_t to_ns);
 /* Returns the first metadata request that timed out while the record was stuck, or a slow one that
  * ended while no broker had the record. Returns NULL if there is none. */
 const struct metadata_request *find_slow_metadata_request(const struct deliveries *all,

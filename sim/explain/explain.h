@@ -15,6 +15,7 @@ struct explain_options {
     uint64_t seeds;     /* on how many other seeds advice is checked */
     bool may_add_seeds; /* the user gave no number, so a rare harm may get more seeds */
     uint64_t jobs;      /* workers; 0: one for each processor */
+    bool skips_fault;   /* a fault without a target was made optional, so that the run goes on */
     bool verbose;       /* print every section in full */
 };
 

@@ -33,14 +33,15 @@ static const char *unfinished_starts_text(const struct explain *explain)
 
 static const char *exited_brokers_text(const struct explain *explain)
 {
-    const struct brokers_seen *seen = &explain->watch->brokers;
+    const struct record_list *processes = &explain->watch->events.processes;
     struct raft_set exited = {0};
     uint64_t first_ns = NS_MAX;
-    for (size_t i = 0; i < seen->wait_count; i++) {
-        if (seen->waits[i].kind != AWAITS_RESTART)
+    for (size_t i = 0; i < processes->count; i++) {
+        const struct record *one = &processes->items[i];
+        if (one->kind != RECORD_CRASHED || one->detail != CRASH_UNREGISTERED)
             continue;
-        raft_set_add(&exited, seen->waits[i].broker);
-        first_ns = min_u64(first_ns, seen->waits[i].from_ns);
+        raft_set_add(&exited, one->node);
+        first_ns = min_u64(first_ns, one->at_ns);
     }
     if (first_ns == NS_MAX)
         return "";
@@ -79,10 +80,8 @@ static const char *failures_text(const struct explain *explain)
                   why);
     if (failed == 1)
         return str("One election failed because %s.", why);
-    if (failed == failures[most])
-        return str("%s elections failed, each time because %s.", str_count(failed), why);
     return str("%s elections failed, %s of them because %s.", str_count(failed),
-               failures[most] == 1 ? "one" : str_count(failures[most]), why);
+               failed == failures[most] ? "all" : str_count(failures[most]), why);
 }
 
 static const char *no_election_text(const struct explain *explain)

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/subject.h"
 #include "sim/observe/run/account.h"
@@ -10,18 +11,6 @@
 #include "sim/show/run_judgement.h"
 
 /* ---- a broken rule ---- */
-
-/* Since when a leader of a term has led. */
-static uint64_t led_from_ns(const struct explain *explain, uint32_t leader, uint64_t term)
-{
-    for (uint32_t i = explain->page.campaign_count; i-- > 0;) {
-        const struct campaign *campaign = &explain->page.campaigns[i];
-        if (campaign->node == leader && campaign->term == term && campaign->won &&
-            !campaign->prevote)
-            return campaign->ended_ns;
-    }
-    return 0;
-}
 
 /* How a node came to answer a read that it should not have answered. */
 static const char *read_text(const struct explain *explain)
@@ -38,13 +27,13 @@ static const char *read_text(const struct explain *explain)
     if (way == RAFT_READ_LOCAL)
         return str("%s answered the read from its local state, without asking any other node.",
                    name_of(explain, node));
-    if (leader && leader != node)
+    const struct campaign *won = last_election_won(explain, leader, NS_MAX);
+    if (won && leader != node)
         return translated(explain,
                           "%s answered the read under its leader lease for term %" PRIu64
                           ", although %s had led term %" PRIu64 " since %s.",
                           name_of(explain, node), cluster->nodes[node]->view->term,
-                          name_of(explain, leader), cluster->nodes[leader]->view->term,
-                          str_at(led_from_ns(explain, leader, cluster->nodes[leader]->view->term)));
+                          name_of(explain, leader), won->term, str_at(won->ended_ns));
     return "";
 }
 
@@ -75,27 +64,6 @@ static const char *broken_text(const struct explain *explain)
 }
 
 /* ---- other findings ---- */
-
-/* Returns why one of the scenario's actions never took effect. */
-static const char *why_fault_never_fired_text(const struct explain *explain)
-{
-    uint32_t entry_index = explain->run->account.signs[HARM_fault_not_fired].subject;
-    const struct item *entry = &explain->page.scenario->items[entry_index];
-    const char *action =
-        str("The action \"%s\" (%s)", entry->action->name, entry_place(explain, entry_index));
-    const struct deed *fault =
-        fault_find(explain->run->cluster, (struct fault_query){.item = entry_index + 1});
-    if (explain->run->cluster->health_wait.item == entry_index + 1)
-        return str("%s was still waiting for a healthy cluster when the run ended.", action);
-    if (fault && fault->no_effect)
-        return str("%s was not tested because %s.", action,
-                   no_effect_info(fault->no_effect)->words);
-    if (fault || entry->chaos)
-        return str("%s was not tested because it had nothing to act on.", action);
-    return str("%s had not started when the run %s at %s.", action,
-               run_extra_time_ns(explain->run) ? "stopped injecting faults" : "ended",
-               str_at(explain->run->duration_ns));
-}
 
 /* Returns a sentence if the subject is not what decided the verdict. */
 static const char *other_subject_text(const struct explain *explain)
@@ -135,8 +103,5 @@ const char *findings_text(const struct explain *explain)
     if (run->cluster->stream->judge.broken)
         return SENTENCES(other_subject_text(explain), broken_text(explain));
     return SENTENCES(other_subject_text(explain), host_bugs_text(explain),
-                     harms_have(run->account.harms, HARM_fault_not_fired)
-                         ? why_fault_never_fired_text(explain)
-                         : "",
                      latency != UINT32_MAX ? latency_text(explain, latency) : "");
 }

@@ -7,7 +7,7 @@
 /* Returns a sentence if the run is undecided because it hit a limit on events or simulated time. */
 const char *stopped_early_text(const struct explain *explain);
 /* Returns what matters to the verdict but is no event: what a broken rule means, the application's
- * simulated bugs, a fault that never fired, or a leader's distances. Most runs have none. */
+ * simulated bugs, or a leader's distances. Most runs have none. */
 const char *findings_text(const struct explain *explain);
 
 #endif

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "sim/cluster/sets.h"
+#include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
 #include "sim/observe/judge/chain.h"
 
@@ -57,18 +58,6 @@ static uint64_t last_commit_missing_from_log(const struct cluster_state *cluster
     return index;
 }
 
-/* Returns the index of the last election that the node won before the first safety violation, or
- * UINT32_MAX. */
-static uint32_t last_election_won(const struct explain *explain, uint32_t leader)
-{
-    for (uint32_t i = explain->page.campaign_count; i-- > 0;)
-        if (explain->page.campaigns[i].node == leader && explain->page.campaigns[i].won &&
-            !explain->page.campaigns[i].prevote &&
-            explain->page.campaigns[i].ended_ns <= explain->cluster->stream->judge.at_ns)
-            return i;
-    return UINT32_MAX;
-}
-
 /* Returns true, and fills in `forgotten`, if a node involved in the violation lost its vote and
  * voted again in the same term. */
 static bool find_double_vote(const struct explain *explain, struct forgotten *forgotten)
@@ -96,11 +85,10 @@ bool find_lost_durable_state(const struct explain *explain, struct forgotten *fo
     const struct judge *judge = &cluster->stream->judge;
     for (uint32_t leader = raft_set_next(&judge->nodes, 0); leader;
          leader = raft_set_next(&judge->nodes, leader)) {
-        uint32_t won = last_election_won(explain, leader);
-        uint64_t entry = won < UINT32_MAX ? last_commit_missing_from_log(cluster, leader) : 0;
-        for (uint32_t i = watch->loss_count; won < UINT32_MAX && i-- > 0;) {
+        const struct campaign *campaign = last_election_won(explain, leader, judge->at_ns);
+        uint64_t entry = campaign ? last_commit_missing_from_log(cluster, leader) : 0;
+        for (uint32_t i = watch->loss_count; campaign && i-- > 0;) {
             const struct memory_loss *loss = &watch->losses[i];
-            const struct campaign *campaign = &explain->page.campaigns[won];
             bool voted =
                 raft_set_has(&campaign->votes, loss->node) && loss->at_ns <= campaign->ended_ns;
             bool entries = entry && loss->before.last >= entry && loss->after.last < entry;

@@ -28,46 +28,8 @@ static const char *why_not_leading(const struct cluster_state *cluster, uint32_t
     return replica && replica->leads ? NULL : "has not taken over yet";
 }
 
-/* Adds the partition to those that will be listed by name, unless that list is full. */
-static void add_partition_to_name_list(struct troubled *unhealthy, uint32_t partition)
-{
-    if (unhealthy->named < UNHEALTHY_NAMED_MAX)
-        unhealthy->partitions[unhealthy->named++] = partition;
-}
-
-struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
-{
-    struct troubled unhealthy = {.named = 0}, rest = {.named = 0};
-    if (!cluster->brokers)
-        return unhealthy;
-    const struct metadata_partition *partitions = newest_partitions(cluster);
-    if (!partitions)
-        return (struct troubled){.leaderless = data_partition_count(cluster->scenario)};
-    for (uint32_t i = 0; i < cluster->brokers->layout->partition_count; i++) {
-        if (is_offsets_partition(cluster->scenario, i))
-            continue;
-        if (!partitions[i].leader || why_not_leading(cluster, i, partitions[i].leader)) {
-            unhealthy.leaderless++;
-            add_partition_to_name_list(&unhealthy, i);
-        } else if (partitions[i].has_isr && partitions[i].replicas & ~partitions[i].isr) {
-            unhealthy.under_replicated++;
-            add_partition_to_name_list(&rest, i);
-        }
-    }
-    for (uint32_t i = 0; i < rest.named; i++)
-        add_partition_to_name_list(&unhealthy, rest.partitions[i]);
-    return unhealthy;
-}
-
-const char *unhealthy_partitions_text(const struct cluster_state *cluster,
-                                      const struct troubled *unhealthy)
-{
-    return str("The cluster has %s: %u leaderless and %u under-replicated.",
-               str_counted(data_partition_count(cluster->scenario), "partition"),
-               unhealthy->leaderless, unhealthy->under_replicated);
-}
-
-const char *partition_state_text(const struct cluster_state *cluster, uint32_t partition)
+/* Describes one partition, as in "orders/1 is led by n2. The ISR is n2, n3, n1." */
+static const char *partition_state_text(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct metadata_layout *layout = cluster->brokers->layout;
     const struct metadata_partition *state = &newest_partitions(cluster)[partition];
@@ -83,4 +45,29 @@ const char *partition_state_text(const struct cluster_state *cluster, uint32_t p
             strs_add(&isr, node_name(cluster, metadata_replica(layout, partition, position)));
     return SENTENCES(str("%s %s.", partition_name(cluster->scenario, partition), leader),
                      IF(isr.count, "The ISR is %s.", strs_join(isr, ", ")));
+}
+
+struct strs describe_partitions(const struct cluster_state *cluster)
+{
+    enum { NAMED_MAX = 6 };
+    const struct metadata_partition *all = newest_partitions(cluster);
+    uint32_t total = data_partition_count(cluster->scenario);
+    uint32_t leaderless = all ? 0 : total, under_replicated = 0;
+    struct strs named = {0}, rest = {0};
+    for (uint32_t i = 0; all && i < cluster->brokers->layout->partition_count; i++) {
+        if (is_offsets_partition(cluster->scenario, i))
+            continue;
+        if (!all[i].leader || why_not_leading(cluster, i, all[i].leader)) {
+            if (leaderless++ < NAMED_MAX)
+                strs_add(&named, partition_state_text(cluster, i));
+        } else if (all[i].has_isr && all[i].replicas & ~all[i].isr &&
+                   under_replicated++ < NAMED_MAX) {
+            strs_add(&rest, partition_state_text(cluster, i));
+        }
+    }
+    struct strs lines = STRS(str("The cluster has %s: %u leaderless and %u under-replicated.",
+                                 str_counted(total, "partition"), leaderless, under_replicated));
+    for (size_t i = 0; i < min_u64(named.count + rest.count, NAMED_MAX); i++)
+        strs_add(&lines, i < named.count ? named.items[i] : rest.items[i - named.count]);
+    return lines;
 }

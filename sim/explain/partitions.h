@@ -16,8 +16,6 @@ static inline struct run_part part_of_partition_outage(const struct partition_ou
                              0,
                              outage->partition + 1};
 }
-/* Returns the group of a FLOW_CONSUMER. */
-const char *consumer_group_name(const struct explain *explain, struct flow_id consumer);
 /* For a change that elects a leader, returns true if a reassignment ended with it. The new leader
  * may then join the ISR in the same change. */
 static inline bool completes_reassignment(const struct isr_change *change)
@@ -29,9 +27,8 @@ struct raft_set replicas_of(const struct explain *explain, uint32_t partition, u
 /* Chooses between two names for a setting: `kafka` if the scenario elects partition leaders as
  * KRaft does, and otherwise `own`, the name in scenario files. */
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own);
-/* Returns the broker that delayed records most, if it was much slower than all others, or else 0.
- */
-uint32_t slow_replica(const struct explain *explain);
+/* Returns true if a fault is keeping the broker's heartbeats from the controller now. */
+bool heartbeats_are_blocked(const struct explain *explain, uint32_t broker);
 /* Returns the recorded reason for a loss: a wiped disk, a lost page cache, an unclean election, or
  * else the acks=1 of the lost records. Returns "" without one. */
 const char *loss_reason_text(const struct explain *explain, const struct records_lost *lost);

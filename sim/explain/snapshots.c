@@ -4,30 +4,23 @@
 #include "sim/show/amounts.h"
 #include "sim/show/transport.h"
 
-static const struct catch_ups *catch_ups_of(const struct explain *explain)
-{
-    return measures_catch_ups(explain->run->measures);
-}
-
 /* ---- heartbeats that share the bandwidth with a snapshot ---- */
 
 /* Returns the tightest bandwidth limit, in bits per second, that applies both to the snapshot and
  * to the leader's messages to `node`. Returns 0 if no limit applies to both. */
 static uint64_t shared_bandwidth(const struct scenario *scenario,
-                                 const struct snapshot_transfer *snapshot_transfer, uint32_t node)
+                                 const struct snapshot_transfer *transfer, uint32_t node)
 {
-    size_t link =
-        (size_t)snapshot_transfer->from * (scenario->node_count + 1) + snapshot_transfer->to;
-    uint64_t sender = scenario->nodes[snapshot_transfer->from].bandwidth;
+    size_t link = (size_t)transfer->from * (scenario->node_count + 1) + transfer->to;
+    uint64_t sender = scenario->nodes[transfer->from].bandwidth;
     uint64_t rest = min_nonzero(scenario->classes[scenario->link_classes[link]].bandwidth,
-                                scenario->nodes[snapshot_transfer->to].bandwidth);
-    return node == snapshot_transfer->to ? min_nonzero(sender, rest) : sender;
+                                scenario->nodes[transfer->to].bandwidth);
+    return node == transfer->to ? min_nonzero(sender, rest) : sender;
 }
 
-static uint64_t transfer_duration_ns(const struct snapshot_transfer *snapshot_transfer,
-                                     uint64_t bandwidth)
+static uint64_t transfer_duration_ns(const struct snapshot_transfer *transfer, uint64_t bandwidth)
 {
-    return (uint64_t)((double)snapshot_transfer->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
+    return (uint64_t)((double)transfer->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
 }
 
 /* Returns a snapshot that shared a limited bandwidth with a heartbeat that had not arrived when the
@@ -37,7 +30,7 @@ static const struct snapshot_transfer *snapshot_beside_late_heartbeat(const stru
 {
     if (explain->page.episodes[outage_index].cause != CAUSE_UNPLANNED)
         return NULL;
-    const struct catch_ups *all = catch_ups_of(explain);
+    const struct catch_ups *all = measures_catch_ups(explain->run->measures);
     const struct record *heartbeat = &explain->watch->lost_leaders[outage_index].heartbeat;
     for (size_t i = all->snapshot_transfer_count; i-- > 0;) {
         const struct snapshot_transfer *transfer = &all->snapshot_transfers[i];
@@ -74,23 +67,16 @@ const struct catch_up *worst_failing_catch_up(const struct run *run)
     return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
 }
 
-/* Returns true if the snapshot was sent to the lagging follower while it was catching up. */
-static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfer,
-                                const struct catch_up *one)
-{
-    return snapshot_transfer->to == one->node && snapshot_transfer->sent_ns >= one->begin_ns &&
-           snapshot_transfer->sent_ns <= one->end_ns;
-}
-
 const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
                                                        const struct catch_up *one)
 {
     const struct snapshot_transfer *most = NULL;
     for (size_t i = 0; i < all->snapshot_transfer_count; i++) {
-        const struct snapshot_transfer *snapshot_transfer = &all->snapshot_transfers[i];
-        if (belongs_to_catch_up(snapshot_transfer, one) && snapshot_transfer->outdated_by &&
-            (!most || snapshot_transfer->written > most->written))
-            most = snapshot_transfer;
+        const struct snapshot_transfer *transfer = &all->snapshot_transfers[i];
+        if (transfer->to == one->node && transfer->sent_ns >= one->begin_ns &&
+            transfer->sent_ns <= one->end_ns && transfer->outdated_by &&
+            (!most || transfer->written > most->written))
+            most = transfer;
     }
     return most;
 }

@@ -70,12 +70,10 @@ static const char *votes_text(const struct explain *explain, uint32_t id)
     if (!last)
         return "";
     const struct campaign *campaign = &explain->page.campaigns[last - 1];
-    struct answers answers = {{0}, 0};
-    answers_add(explain, last - 1, &answers);
     struct raft_set votes = votes_of(explain, last - 1);
     return SENTENCES(str("It began its campaign at %s, and so far has votes from %s.",
                          str_at(campaign->at_ns), names_text(explain, &votes)),
-                     answers_text(explain, &answers));
+                     refusals_text(explain, last - 1));
 }
 
 static const char *role_text(const struct explain *explain, uint32_t id)
@@ -267,16 +265,6 @@ static const char *why_text(const struct explain *explain)
     return str("There is no %s, and no node is campaigning.", leader);
 }
 
-static void partition_lines(const struct explain *explain, struct lines *lines)
-{
-    struct troubled troubled = find_unhealthy_partitions(explain->cluster);
-    if (!explain->page.scenario->layout.partition_count)
-        return;
-    lines_add(lines, "partitions", unhealthy_partitions_text(explain->cluster, &troubled));
-    for (uint32_t i = 0; i < troubled.named; i++)
-        lines_add(lines, "", partition_state_text(explain->cluster, troubled.partitions[i]));
-}
-
 static struct lines state_lines(const struct explain *explain)
 {
     struct lines lines = {0};
@@ -289,7 +277,10 @@ static struct lines state_lines(const struct explain *explain)
         lines_add(&lines, "..",
                   str("The list omits %s.",
                       format_count_of_others(scenario->node_count - NODES_TOLD, "node")));
-    partition_lines(explain, &lines);
+    const struct strs partitions =
+        scenario->layout.partition_count ? describe_partitions(explain->cluster) : (struct strs){0};
+    for (size_t i = 0; i < partitions.count; i++)
+        lines_add(&lines, i ? "" : "partitions", partitions.items[i]);
     messages_line(explain, &lines);
     add_current_delay_lines(explain, &lines);
     under_way_line(explain, &lines);

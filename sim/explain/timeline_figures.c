@@ -1,6 +1,7 @@
 /* Adds measured waits to a timeline: how long Raft's clients waited, and the wait that the
  * timeline explains. */
 #include "sim/cluster/sets.h"
+#include "sim/cluster/world/takeover.h"
 #include "sim/explain/timeline_parts.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/measure/outage.h"
@@ -18,8 +19,10 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
     uint32_t client = wait->flow.number;
     bool is_subject = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
                       client == timeline->part.client;
-    /* The cold start has its own row. */
-    if (!is_subject && wait->first && !wait->open)
+    /* The cold start has its own row, and so has the part. */
+    bool ends_part = timeline->part.kind == PART_WAIT && client == timeline->part.client &&
+                     wait->to_ns == timeline->part.time.to_ns;
+    if (!is_subject && (ends_part || (wait->first && !wait->open)))
         return;
     timeline_add_event(
         timeline,
@@ -76,10 +79,49 @@ static void add_requests(struct timeline *timeline, uint32_t client, enum reques
             .essential = client == timeline->part.client});
 }
 
+/* Returns true if the ring of events shows that the node accepted no command in that time. */
+static bool accepted_no_command(const struct watch *watch, uint32_t node, struct interval time)
+{
+    const struct seen *seen;
+    for (uint64_t i = watch->seen_count;
+         (seen = trace_event_at(watch, --i)) && seen->record.at_ns >= time.from_ns;)
+        if (seen->record.kind == RECORD_PROPOSED && seen->record.node == node &&
+            seen->record.at_ns < time.to_ns)
+            return false;
+    return seen != NULL;
+}
+
+/* Adds the new leaders that worked during the client's wait, but held back its commands. */
+static void add_slow_takeovers(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct interval wait = timeline->part.time;
+    const struct episode *end = explain->page.episodes + explain->page.episode_count;
+    for (const struct episode *one = explain->page.episodes; one < end; one++) {
+        const struct host_options *host = &explain->cluster->nodes[one->leader]->host;
+        const struct interval led = {one->end_ns,
+                                     min_u64(wait.to_ns, one + 1 < end ? one[1].begin_ns : NS_MAX)};
+        if (one->outcome != OUTCOME_ELECTED || !has_takeover(host) || led.from_ns < wait.from_ns ||
+            led.from_ns + LONG_WAIT_NS > led.to_ns)
+            continue;
+        /* The command that ends the wait is accepted shortly before that. */
+        if (accepted_no_command(explain->watch, one->leader,
+                                (struct interval){led.from_ns, led.to_ns - LONG_WAIT_NS / 2}))
+            timeline_require(timeline, led.from_ns,
+                             str("For %s, %s accepted no commands: a new leader first waits for %s",
+                                 str_span(interval_length_ns(led)), name_of(explain, one->leader),
+                                 host->awaits_proxied
+                                     ? "the requests that it had forwarded (new_leader_drains)"
+                                     : "every member to answer (new_leader_waits)"));
+    }
+}
+
 void timeline_add_raft_clients(struct timeline *timeline)
 {
     const struct scenario *scenario = timeline->explain->page.scenario;
     const struct service *service = measures_service(timeline->explain->run->measures);
+    if (timeline->part.kind == PART_WAIT)
+        add_slow_takeovers(timeline);
     for (uint32_t client = 1; client <= scenario->client_count; client++)
         for (enum request_end end = REQUEST_SUCCEEDED; end < REQUEST_OPEN; end++)
             if (!client_uses_topic(&scenario->clients[client - 1]))

@@ -34,11 +34,20 @@ struct timeline {
     size_t count;
     bool is_about_terms; /* the verdict counts terms or failed elections */
     bool named_session_timeout;
+    bool omits_fault; /* a fault of the run has no row */
 };
 
 static inline bool timeline_covers(const struct timeline *timeline, uint64_t at_ns)
 {
     return at_ns >= timeline->period.from_ns && at_ns <= timeline->period.to_ns;
+}
+
+/* Iterates over the kept events of these kinds in the period. */
+static inline const struct record *timeline_next_event(const struct timeline *timeline,
+                                                       const uint8_t *kinds,
+                                                       const struct record *previous)
+{
+    return next_event(&timeline->explain->watch->events, kinds, timeline->period, previous);
 }
 
 static inline bool overlaps_period(struct interval period, uint64_t from_ns, uint64_t to_ns)
@@ -78,6 +87,7 @@ static inline const char *timeline_replica_names(const struct timeline *timeline
 /* Events of one instant keep the order in which they are added. Ignores an empty text. */
 void timeline_add_event(struct timeline *timeline, struct timeline_event event);
 void timeline_add(struct timeline *timeline, uint64_t at_ns, const char *text);
+void timeline_add_notable(struct timeline *timeline, uint64_t at_ns, const char *text);
 /* Adds an essential event. */
 void timeline_require(struct timeline *timeline, uint64_t at_ns, const char *text);
 /* Makes one row per millisecond with events, and one per campaign. */
@@ -110,9 +120,6 @@ void timeline_add_partition_changes(struct timeline *timeline);
 void timeline_add_lingering_leaders(struct timeline *timeline);
 /* Puts the state before the period in front of the first event at which it held. */
 void timeline_prepend_first_state(struct timeline *timeline);
-/* Adds the decisions that an elector could not carry out. An election without a candidate shows as
- * a change of the partition instead. */
-void timeline_add_failed_decisions(struct timeline *timeline);
 void timeline_add_late_writes(struct timeline *timeline);
 void timeline_add_lost_records(struct timeline *timeline);
 /* Widens the period to the last late write. A loss that grew after it began ends when the old

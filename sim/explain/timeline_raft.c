@@ -157,20 +157,20 @@ static void add_steady_leader(struct timeline *timeline)
                      leader_noun(explain)));
 }
 
+/* Each failure begins a sleep (see world/lock.h), which ends early if the process does. */
 static void add_lock_failures(struct timeline *timeline)
 {
-    const struct watch *watch = timeline->explain->watch;
-    for (size_t i = 0; i < watch->lock_failure_count; i++) {
-        const struct record *failure = &watch->lock_failures[i];
-        if (overlaps_period(timeline->period, failure->at_ns, failure->at_ns + failure->value))
-            timeline_add_event(
-                timeline,
-                (struct timeline_event){
-                    .at_ns = failure->at_ns,
-                    .text = str("%s could not commit its lock, and slept for %s (lock_retry)",
-                                name_of(timeline->explain, failure->node),
-                                str_duration(failure->value)),
-                    .notable = true});
+    const struct kept_events *events = &timeline->explain->watch->events;
+    const struct interval so_far = {0, timeline->period.to_ns};
+    for (const struct record *one = NULL;
+         (one = next_event(events, KINDS(RECORD_LOCK_FAILED), so_far, one));) {
+        uint64_t to_ns =
+            min_u64(one->at_ns + one->value, next_exit_ns(events, one->node, one->at_ns));
+        const char *text =
+            str("%s could not commit its lock, and slept for %s (lock_retry)",
+                name_of(timeline->explain, one->node), str_duration(to_ns - one->at_ns));
+        if (overlaps_period(timeline->period, one->at_ns, to_ns))
+            timeline_add_notable(timeline, one->at_ns, text);
     }
 }
 
@@ -361,10 +361,10 @@ static void add_snapshots(struct timeline *timeline)
 static void add_disconnects(struct timeline *timeline)
 {
     const struct waits *waits = &timeline->explain->watch->waits;
-    for (size_t i = 0; i < waits->disconnect_count; i++)
-        if (timeline_covers(timeline, waits->disconnects[i].at_ns))
-            timeline_add(timeline, waits->disconnects[i].at_ns,
-                         disconnect_text(timeline->explain, &waits->disconnects[i]));
+    for (size_t i = 0; i < waits->disconnects.count; i++)
+        if (timeline_covers(timeline, waits->disconnects.items[i].at_ns))
+            timeline_add(timeline, waits->disconnects.items[i].at_ns,
+                         disconnect_text(timeline->explain, &waits->disconnects.items[i]));
 }
 
 /* Only -v lists this. The timeline of an outage has the delays that mattered to it instead. */

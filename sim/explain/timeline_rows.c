@@ -29,6 +29,12 @@ void timeline_add(struct timeline *timeline, uint64_t at_ns, const char *text)
     timeline_add_event(timeline, (struct timeline_event){.at_ns = at_ns, .text = text});
 }
 
+void timeline_add_notable(struct timeline *timeline, uint64_t at_ns, const char *text)
+{
+    timeline_add_event(timeline,
+                       (struct timeline_event){.at_ns = at_ns, .text = text, .notable = true});
+}
+
 void timeline_require(struct timeline *timeline, uint64_t at_ns, const char *text)
 {
     timeline_add_event(timeline,

@@ -1,13 +1,13 @@
 /* Adds the waits of producers, consumers and the partition's leader to a timeline. */
-#include "sim/explain/blame.h"
+#include <stdlib.h>
+
 #include "sim/explain/connections.h"
 #include "sim/explain/timeline_parts.h"
 
 static bool was_leader(const struct timeline *timeline, uint32_t broker, uint64_t at_ns)
 {
     const struct isr_change *state = timeline_state_at(timeline, at_ns);
-    return state && state->agreed == broker &&
-           !node_was_down(&timeline->explain->watch->brokers, broker, at_ns);
+    return state && state->agreed == broker && !node_was_down(timeline->explain, broker, at_ns);
 }
 
 /* Returns until when, during the wait, the metadata kept naming its broker as the leader. */
@@ -62,9 +62,15 @@ static void add_delayed_replication(struct timeline *timeline, const struct deli
     const struct raft_set behind = replicas_of(explain, timeline->partition, stuck->behind);
     const struct message_wait *last = NULL;
     for (uint32_t id = 0; (id = raft_set_next(&behind, id));) {
-        const struct message_wait *delay = find_worst_message_delay(
-            &explain->watch->waits,
-            select_replication_messages(id, stuck->broker, timespan(stuck->from_ns, stuck->to_ns)));
+        const struct message_filter replication = {
+            .node = id,
+            .peer = stuck->broker,
+            .there = RAFT_MSG_BIT(FETCH) | RAFT_MSG_BIT(REPLICATE_REPLY),
+            .back = RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE),
+            .from_ns = stuck->from_ns,
+            .to_ns = stuck->to_ns};
+        const struct message_wait *delay =
+            find_worst_message_delay(&explain->watch->waits, replication);
         bool arrived = delay && delay->end == WAIT_ARRIVED && delay->stall.at_ns <= stuck->to_ns;
         if (!is_brief(explain))
             timeline_add(timeline, arrived ? delay->stall.at_ns : stuck->from_ns,
@@ -99,17 +105,15 @@ static void add_wait_for_old_leader(struct timeline *timeline, const struct deli
     timeline_add(timeline, from_ns, words);
 }
 
-/* Returns until when, during the wait, its broker kept running. */
+/* Returns until when the wait's broker kept running, or NS_MAX. */
 static uint64_t running_until_ns(const struct timeline *timeline, const struct delivery *stuck)
 {
-    const struct brokers_seen *seen = &timeline->explain->watch->brokers;
-    if (node_was_down(seen, stuck->broker, stuck->from_ns))
+    const struct explain *explain = timeline->explain;
+    if (node_was_down(explain, stuck->broker, stuck->from_ns))
         return stuck->from_ns;
-    for (size_t i = 0; stuck->stage == DELIVERY_RECEIVED && i < seen->event_count; i++)
-        if (seen->events[i].kind == RECORD_CRASHED && seen->events[i].node == stuck->broker &&
-            seen->events[i].at_ns > stuck->from_ns)
-            return min_u64(seen->events[i].at_ns, stuck->to_ns);
-    return stuck->to_ns;
+    return stuck->stage == DELIVERY_RECEIVED
+               ? next_exit_ns(&explain->watch->events, stuck->broker, stuck->from_ns + 1)
+               : NS_MAX;
 }
 
 static void add_stuck_record(struct timeline *timeline, const struct delivery *stuck)
@@ -228,8 +232,7 @@ void timeline_add_waits_for_old_controller(struct timeline *timeline)
     for (const struct broker_wait *wait = seen->waits; wait < seen->waits + seen->wait_count;
          wait++) {
         uint64_t to_ns = min_u64(wait->to_ns, explain->run->simulated_ns);
-        if (wait->kind == AWAITS_OLD_CONTROLLER &&
-            was_leader(timeline, wait->broker, wait->from_ns) &&
+        if (was_leader(timeline, wait->broker, wait->from_ns) &&
             to_ns - wait->from_ns >= LONG_WAIT_NS &&
             overlaps_period(timeline->period, wait->from_ns, to_ns))
             timeline_add(timeline, wait->from_ns,
@@ -243,16 +246,18 @@ void timeline_add_coordinator_waits(struct timeline *timeline)
 {
     const struct explain *explain = timeline->explain;
     const struct scenario *scenario = explain->page.scenario;
-    const struct record *end = explain->watch->blocks + explain->watch->block_count;
-    for (const struct record *began = explain->watch->blocks; began < end; began++) {
+    const struct kept_events *events = &explain->watch->events;
+    const uint8_t *kinds = KINDS(RECORD_COORDINATOR);
+    const struct interval always = {0, NS_MAX};
+    for (const struct record *began = NULL; (began = next_event(events, kinds, always, began));) {
         const struct client_plan *plan = &scenario->clients[began->index - 1];
         if (began->detail != COORDINATOR_BLOCKS ||
             plan->topic != scenario->layout.topic_of[timeline->partition])
             continue;
-        const struct record *ended = began + 1;
-        while (ended < end && ended->index != began->index)
-            ended++;
-        uint64_t to_ns = ended < end ? ended->at_ns : explain->run->simulated_ns;
+        const struct record *ended = next_event(events, kinds, always, began);
+        while (ended && ended->index != began->index)
+            ended = next_event(events, kinds, always, ended);
+        uint64_t to_ns = ended ? ended->at_ns : explain->run->simulated_ns;
         if (to_ns - began->at_ns >= LONG_WAIT_NS &&
             overlaps_period(timeline->period, began->at_ns, to_ns))
             timeline_add(timeline, began->at_ns,
@@ -266,8 +271,11 @@ static const char *acknowledgement_text(const struct timeline *timeline,
                                         const struct service_wait *wait)
 {
     const char *length = str_span(wait_length_ns(wait));
-    uint64_t given_up = count_given_up(&timeline->explain->watch->brokers.deliveries,
-                                       timeline->partition, wait->from_ns, wait->to_ns);
+    uint64_t given_up = 0;
+    for (const struct record *one = NULL;
+         (one = next_event(&timeline->explain->watch->events, KINDS(RECORD_PRODUCE_GIVEN_UP),
+                           (struct interval){wait->from_ns + 1, wait->to_ns}, one));)
+        given_up += one->index == timeline->partition;
     return given_up ? str("A write was acknowledged, after %s in which the producer gave up on %s",
                           length, str_counted(given_up, "record"))
                     : str("A write was acknowledged, after a wait of %s", length);
@@ -283,50 +291,75 @@ void timeline_add_ends_of_waits(struct timeline *timeline)
             !timeline_covers(timeline, wait->to_ns) ||
             flow_partition(service, wait->flow) != timeline->partition)
             continue;
-        const char *length = str_span(wait_length_ns(wait));
-        if (wait->flow.kind == FLOW_PARTITION)
-            timeline_add_event(timeline,
-                               (struct timeline_event){.at_ns = wait->to_ns,
-                                                       .text = acknowledgement_text(timeline, wait),
-                                                       .repeat = "writes stalled",
-                                                       .length_ns = wait_length_ns(wait),
-                                                       .of_client = true,
-                                                       .essential = timeline_is_about_wait(
-                                                           timeline, wait->from_ns, wait->to_ns)});
-        else if (wait->to_ns == timeline->period.to_ns || wait->to_ns == timeline->part.time.to_ns)
-            timeline_add_event(
-                timeline,
-                (struct timeline_event){
-                    .at_ns = wait->to_ns,
-                    .text = str("Group %s received records, after a wait of %s",
-                                consumer_group_name(explain, wait->flow), length),
-                    .length_ns = wait_length_ns(wait),
-                    .of_client = true,
-                    .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns)});
+        struct timeline_event end = {
+            .at_ns = wait->to_ns,
+            .text = "",
+            .length_ns = wait_length_ns(wait),
+            .of_client = true,
+            .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns)};
+        if (wait->flow.kind == FLOW_PARTITION) {
+            end.text = acknowledgement_text(timeline, wait);
+            end.repeat = "writes stalled";
+        } else if (wait->to_ns == timeline->period.to_ns ||
+                   wait->to_ns == timeline->part.time.to_ns) {
+            uint32_t client = service->consumers[wait->flow.number].client;
+            end.text =
+                str("Group %s received records, after a wait of %s",
+                    explain->page.scenario->clients[client - 1].group, str_span(end.length_ns));
+        }
+        timeline_add_event(timeline, end);
     }
     if (timeline_covers(timeline, explain->run->simulated_ns) &&
         !explain->cluster->stream->judge.broken)
         timeline_add(timeline, explain->run->simulated_ns, "The run ended");
 }
 
+/* Returns the one broker that a record waited for, or 0. Shorter waits than these are normal, and
+ * longer ones have rows of their own. */
+static uint32_t briefly_awaited_replica(const struct explain *explain, const struct delivery *wait)
+{
+    uint64_t length_ns = wait->to_ns - wait->from_ns;
+    if (length_ns < 50 * NS_PER_MS || length_ns >= LONG_WAIT_NS)
+        return 0;
+    if (wait->stage == DELIVERY_STORING)
+        return wait->broker;
+    const struct raft_set behind = replicas_of(explain, wait->partition, wait->behind);
+    return raft_set_count(&behind) == 1 ? raft_set_next(&behind, 0) : 0;
+}
+
 /* A slow replica that stays in the ISR holds up each record only briefly, so it causes no outage.
- */
+ * It is named if it caused many such waits, and two thirds of their time. */
 void timeline_add_slow_replica(struct timeline *timeline)
 {
     const struct explain *explain = timeline->explain;
-    uint32_t slow = slow_replica(explain);
-    if (!slow ||
-        (timeline->partition != NO_TIMELINE_PARTITION && !raft_set_has(&timeline->replicas, slow)))
-        return;
-    const struct slowness *slowness = &explain->watch->brokers.nodes[slow].slow;
-    if (!overlaps_period(timeline->period, slowness->from_ns, slowness->to_ns))
-        return;
-    timeline_require(
-        timeline, slowness->from_ns,
-        SENTENCES(str("Until %s, writes waited for %s, the slowest replica in the ISR.",
-                      str_at(slowness->to_ns), name_of(explain, slow)),
-                  str(slowness->leader == slow
-                          ? "It was the leader and took %s on average to store a record."
-                          : "On average, its next fetch came %s after the leader's reply.",
-                      str_span(slowness->sum_ns / slowness->count))));
+    const struct deliveries *all = &explain->watch->brokers.deliveries;
+    enum { WAITS_MIN = 10 };
+    struct slowness {
+        uint64_t sum_ns, count, from_ns, to_ns;
+    } *nodes = allocate(explain->cluster->node_count + 1, sizeof *nodes);
+    uint64_t all_ns = 0;
+    uint32_t slowest = 0;
+    for (size_t i = 0; i < all->count; i++) {
+        const struct delivery *wait = &all->items[i];
+        uint32_t id = briefly_awaited_replica(explain, wait);
+        if (!id)
+            continue;
+        if (!nodes[id].count++)
+            nodes[id].from_ns = wait->from_ns;
+        nodes[id].to_ns = wait->to_ns;
+        nodes[id].sum_ns += wait->to_ns - wait->from_ns;
+        all_ns += wait->to_ns - wait->from_ns;
+        slowest = nodes[id].sum_ns > nodes[slowest].sum_ns ? id : slowest;
+    }
+    const struct slowness slow = nodes[slowest];
+    free(nodes);
+    if (slow.count >= WAITS_MIN && all_ns >= LONG_WAIT_NS && slow.sum_ns * 3 >= all_ns * 2 &&
+        overlaps_period(timeline->period, slow.from_ns, slow.to_ns) &&
+        (timeline->partition == NO_TIMELINE_PARTITION ||
+         raft_set_has(&timeline->replicas, slowest)))
+        timeline_require(timeline, slow.from_ns,
+                         str("Until %s, writes waited for %s, the slowest replica in the ISR, for "
+                             "about %s at a time",
+                             str_at(slow.to_ns), name_of(explain, slowest),
+                             str_span(slow.sum_ns / slow.count)));
 }

@@ -122,9 +122,7 @@ static void observe_connection(struct waits *waits, const struct cluster_state *
         record->detail;
     if (record->kind == RECORD_CONNECTED || !are_both_endpoints_running(cluster, record))
         return;
-    waits->disconnects = make_room(waits->disconnects, &waits->disconnect_room,
-                                   waits->disconnect_count + 1, sizeof *waits->disconnects);
-    waits->disconnects[waits->disconnect_count++] = *record;
+    record_list_add(&waits->disconnects, record);
     store_delays_on_link(waits, cluster, record->node, record->peer);
     store_delays_on_link(waits, cluster, record->peer, record->node);
 }
@@ -182,7 +180,7 @@ void waits_close(struct waits *waits)
     for (size_t i = 0; i < waits->list_count; i++)
         free(waits->lists[i].items);
     free(waits->lists);
-    free(waits->disconnects);
+    free(waits->disconnects.items);
     map_close(&waits->list_of);
     map_close(&waits->failures);
 }

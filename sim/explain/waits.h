@@ -4,7 +4,7 @@
 #define SIM_EXPLAIN_WAITS_H
 
 #include "sim/base/map.h"
-#include "sim/cluster/stream.h"
+#include "sim/explain/events.h"
 
 enum wait_end { WAIT_OPEN, WAIT_ARRIVED, WAIT_LOST };
 
@@ -47,8 +47,8 @@ struct waits {
      * the dialing node. The second is the index of the channel, which is a group of connections
      * that carries some kinds of message. */
     struct map failures;
-    struct record *disconnects; /* disconnects between running nodes, oldest first */
-    size_t list_count, list_room, disconnect_count, disconnect_room;
+    struct record_list disconnects; /* between running nodes */
+    size_t list_count, list_room;
 };
 
 /* Subscribes to the cluster if the scenario simulates TCP. */

@@ -4,6 +4,7 @@
 #define SIM_EXPLAIN_WATCH_H
 
 #include "sim/explain/brokers.h"
+#include "sim/explain/events.h"
 #include "sim/explain/explain.h"
 #include "sim/explain/flights.h"
 #include "sim/explain/observed.h"
@@ -48,8 +49,7 @@ struct watched_vote {
      * - already voted: the node voted for;
      * - newer log: the voter's last term and index;
      * - lease or known leader: the voter's leader, and when the voter last heard from it;
-     * - stale request: the voter's term;
-     * - priority: the voter's priority. */
+     * - stale request: the voter's term. */
     uint64_t a, b;
 };
 
@@ -135,7 +135,6 @@ struct lost_leader {
      * arrive */
     bool leads;
     struct raft_set hung; /* voters whose disk writes hang */
-    enum raft_role role;
     uint64_t term;
     /* a running node with a higher term that has a working link to or from the leader, or 0 */
     uint32_t rival;
@@ -151,18 +150,6 @@ struct seen {
     uint64_t step;
 };
 enum { SEEN_MAX = 1 << 18 };
-
-/* An elector's decision about a partition, such as the choice of its leader. */
-struct decision {
-    uint64_t at_ns;
-    uint32_t partition;
-    uint16_t elector;
-    uint8_t detail;
-    /* If true, the decision had no effect, and `detail` (enum elector_note_kind) says why, such as
-     * that no replica may lead. If false, `detail` (enum metadata_reason) is the reason for the
-     * decision. */
-    bool note;
-};
 
 /* The entries that a node has acknowledged and the vote that it has granted. Both must survive a
  * restart. */
@@ -213,7 +200,6 @@ struct watch {
     struct watched_vote *ballots;
     /* one per outage, indexed like the run's list of outages */
     struct lost_leader *lost_leaders;
-    struct decision *decisions;
     struct seen *seen; /* a ring buffer of the last SEEN_MAX trace events */
     struct memory_loss *losses;
     struct no_quorum *no_quorums;
@@ -224,9 +210,9 @@ struct watch {
     uint64_t members_from;
     bool connected;    /* enough voters run and reach each other */
     bool needs_review; /* `connected` may have changed in the current step */
-    uint32_t start_count, ballot_count, lost_leader_count, decision_count, loss_count;
+    uint32_t start_count, ballot_count, lost_leader_count, loss_count;
     uint32_t no_quorum_count, membership_count;
-    size_t start_room, ballot_room, lost_leader_room, decision_room, loss_room;
+    size_t start_room, ballot_room, lost_leader_room, loss_room;
     size_t no_quorum_room, membership_room;
     /* Finds a campaign's index in `starts`. The first key is 2 * term, plus 1 for a pre-vote. The
      * second key is the candidate. */
@@ -239,13 +225,7 @@ struct watch {
     struct brokers_seen brokers;
     struct waits waits;
     struct slow_requests requests;
-    /* trace events in which a consumer began or stopped waiting for its coordinator */
-    struct record *blocks;
-    size_t block_count, block_room;
-    struct record *lock_failures; /* each begins a sleep: see world/lock.h */
-    size_t lock_failure_count, lock_failure_room;
-    struct record *processes; /* each start or exit of a node */
-    size_t process_count, process_room;
+    struct kept_events events;
     struct flights flights;
     struct standstill standstill;
 };

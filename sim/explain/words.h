@@ -25,6 +25,11 @@ static inline bool is_brief(const struct explain *explain)
     return explain->options && !explain->options->verbose;
 }
 
+static inline bool node_was_down(const struct explain *explain, uint32_t node, uint64_t at_ns)
+{
+    return exit_before(&explain->watch->events, node, at_ns) != NULL;
+}
+
 struct explain explain_of(const struct report *report, const struct watch *watch,
                           const struct explain_options *options);
 /* Reloads the lists of outages and campaigns from the run's measurements. */

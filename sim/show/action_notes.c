@@ -2,6 +2,7 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/harms/fault_name.h"
 #include "sim/observe/metrics/items.h"
 #include "sim/show/notes.h"
 
@@ -112,7 +113,7 @@ static struct action_note note_on(const struct run *run, uint32_t index)
     const struct deed *deed = &run->cluster->deeds[outcomes->items[index].first - 1];
     const struct deed *left = find_fault_left_behind(run->cluster, deed);
     enum item_effect effect = judge_item_effect(outcomes, run->cluster, index);
-    const char *action = entry->action->name, *path = entry->place.path;
+    const char *action = entry->action->name, *path = entry_path(entry);
     const char *remedy = IF(left, " %s", advice(run->cluster, deed, left));
     if (effect == ITEM_NOT_TESTED && chose_same_follower(run->cluster, deed))
         return (struct action_note){

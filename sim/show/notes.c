@@ -7,6 +7,7 @@
 #include "sim/base/html.h"
 #include "sim/base/object.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/harms/fault_name.h"
 #include "sim/observe/run/run.h"
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/find.h"
@@ -57,7 +58,7 @@ static const char *describe_nodes_left_out(const struct scenario *scenario)
             return str(
                 "The partition in %s leaves out %s, which can still reach every side. To cut nodes "
                 "off from the rest, use \"isolate\"; to cut single links, use \"cut\".",
-                scenario->items[i].place.path,
+                entry_path(&scenario->items[i]),
                 count == raft_set_count(&unnamed) ? first_names(scenario, &unnamed)
                                                   : str_counted(count, "node"));
     }

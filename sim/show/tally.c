@@ -157,12 +157,24 @@ static int compare_causes(const void *a, const void *b)
     return strcmp(x->name, y->name);
 }
 
-/* Sets the words that are printed for the cause "crash", such as "stop" or "crash or wipe". */
-static void set_crash_label(struct leader_results *leaders, struct short_text words)
+/* Returns what the scenario can do to a leader that counts under the cause "pause". */
+static const char *pause_label(const struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < leaders->cause_count; i++)
-        if (strcmp(leaders->failover[i].name, cause_name(CAUSE_CRASH)) == 0)
-            leaders->failover[i].words = words;
+    bool pauses = false, slows = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        pauses |= action_does(scenario->items[i].action, EFFECT(PAUSES));
+        slows |= action_does(scenario->items[i].action, EFFECT(SLOWS_STEPS));
+    }
+    return !pauses ? "slowness" : slows ? "pause or slowness" : "pause";
+}
+
+/* Sets the words that are printed for a cause, such as "stop" or "crash or wipe" for "crash". */
+static void set_label(struct leader_results *leaders, const char *cause, const char *words)
+{
+    for (struct result_cause *one = leaders->failover;
+         one < leaders->failover + leaders->cause_count; one++)
+        if (strcmp(one->name, cause) == 0)
+            snprintf(one->words.text, sizeof one->words.text, "%s", words);
 }
 
 /* Computes the percentiles of convergence and of each cause's failovers, and sorts the causes. */
@@ -191,8 +203,11 @@ static void summarise_leaders(const struct pool *pool, bool raft, struct result_
         results->failover[results->cause_count++] = cause;
     }
     stable_sort(results->failover, results->cause_count, sizeof *results->failover, compare_causes);
-    set_crash_label(results,
-                    process_end_label(ways_leader_process_can_end(pool->columns->scenario, !raft)));
+    const struct scenario *scenario = pool->columns->scenario;
+    set_label(results, cause_name(CAUSE_CRASH),
+              process_end_label(ways_leader_process_can_end(scenario, !raft)).text);
+    set_label(results, cause_name(CAUSE_PAUSE), pause_label(scenario));
+    set_label(results, partition_cause_name(PARTITION_LOST_STUCK), "stall");
 }
 
 /* ---- counts ---- */
@@ -460,7 +475,8 @@ struct results results_of_run(const struct run *run)
     columns_close(&columns);
     results.rates.given &=
         cluster_knows(run->cluster, KNOWS_EVENTS); /* real runs have no simulated rate */
-    set_crash_label(&results.raft, process_end_label(ways_leader_processes_ended(run)));
-    set_crash_label(&results.partitions, broker_process_end_label(run));
+    set_label(&results.raft, cause_name(CAUSE_CRASH),
+              process_end_label(ways_leader_processes_ended(run)).text);
+    set_label(&results.partitions, cause_name(CAUSE_CRASH), broker_process_end_label(run).text);
     return results;
 }

@@ -143,7 +143,7 @@ holds "a preset without known connections says so" says_like 'a generic model, n
 holds "the channels of brokers are listed" says_like 'broker heartbeats: half of broker.session.timeout.ms'
 
 # Counts the output lines that warn about etcd versions without a read timeout. Arguments: preset, flags.
-count_timeout_warnings() { "$program" run scenarios/figures/packet-loss.json --set "cluster.raft.preset=$1" "${@:2}" | grep -c cluster.raft.version=X.Y.Z; }
-holds "a page warns of the versions of etcd that lack the read timeout" [ "$(count_timeout_warnings etcd-3.6)" = 1 ]
+count_timeout_warnings() { "$program" run -v scenarios/figures/packet-loss.json --set "cluster.raft.preset=$1" "${@:2}" | grep -c cluster.raft.version=X.Y.Z; }
+holds "run -v warns of the versions of etcd that lack the read timeout" [ "$(count_timeout_warnings etcd-3.6)" = 1 ]
 holds "but not for etcd 3.4, which has it" [ "$(count_timeout_warnings etcd-3.4)" = 0 ]
 holds "nor if the scenario says how nodes connect" [ "$(count_timeout_warnings etcd-3.6 --set network.connections.like=etcd)" = 0 ]

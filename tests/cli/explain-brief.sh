@@ -103,3 +103,28 @@ holds "  and only the run as written ends in an outage" eval 'blamed "the shutdo
 
 run_explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
 holds "a run that was cut off is not called too long" lacks -E "too long|Raise --runs"
+
+# ---- the head and the notes ----
+
+explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}'
+holds "the head does not repeat the faults that the timeline lists" lacks -E "^faults"
+explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "20s", "do": "crash", "node": "follower"}'
+tells "  but lists them if the timeline leaves one out" "crash follower at 20 s"
+
+plan drains '{"seed": 23, "duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "vault"}}, "network": {"latency": "500us"},
+    "clients": [{"propose": {"every": "100ms"}}], "objectives": {"client.wait_ms": "<= 20s"},
+    "timeline": [{"at": "23s", "do": "isolate", "node": "leader"}]}'
+run_explain drains.json
+holds "a client's wait under a working leader has its reason" says_like "accepted no commands: .*new_leader_drains"
+
+plan hung '{"duration": "30s", "cluster": {"nodes": 4, "raft": {"preset": "kraft-4.1"}, "controllers": ["n4"]},
+    "topics": [{"name": "t", "partitions": 1, "replication_factor": 2, "min.insync.replicas": 2}],
+    "clients": [{"produce": {"topic": "t", "every": "100ms"}}],
+    "timeline": [{"at": "10s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "10s"}]}'
+"$program" run "$folder/hung.json" >"$folder/out"
+holds "a leader whose disk hangs is no lack of replicas" eval 'says "was stalled for 10 s by the disk stall" && lacks "too few replicas"'
+
+plan slowed '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "clients": [{"propose": {"every": "100ms"}}],
+    "timeline": [{"at": "10s", "do": "slow", "node": "leader", "add": "120ms", "for": "10s"}]}'
+"$program" run "$folder/slowed.json" >"$folder/out"
+holds "a slow leader is not called paused" eval 'says "Failover slowness:" && lacks "pause"'

@@ -71,7 +71,7 @@ tells "the requests that a dead member held are counted" "The leader n3 lost pow
 holds "  and it loses power once" lacks "lost power."
 
 timeline lossy-leader
-tells "a client's wait for a lossy leader has the verdict's length" "was 3.08 s" "There was packet loss from n3" "after a wait of 3.08 s"
+tells "a client's wait for a lossy leader has the verdict's length" "was 3.48 s" "There was packet loss from n3" "had waited for 3.48 s"
 
 timeline lost-records
 holds "lost records follow the leader that was isolated" \

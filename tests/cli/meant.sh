@@ -31,7 +31,7 @@ timeline_at_10s() { printf '"timeline": [{"at": "10s", %s}]' "$1"; }
 
 check_fault_not_fired "dropping the records of a producer without a place" "$kafka, $producer, $(timeline_at_10s '"do": "drop", "kinds": "produce"')"
 expect "  and fails a strict run" 1 "$program" run "$folder/case.json" --strict
-tells "  which says why" 'the drop in $.timeline[0] had no effect' 'clients without "at" bypass the network'
+tells "  which says why" 'the drop in timeline[0] had no effect' 'clients without "at" bypass the network'
 check_no_harm "delaying those of a producer with one" \
     "$kafka, $producer, $(timeline_at_10s '"do": "delay", "add": "5ms", "kinds": "produce"')" --set 'clients[0].at=n5'
 check_fault_not_fired "dropping pre-votes without pre-vote" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "prevote"')" --set cluster.raft.pre_vote=false

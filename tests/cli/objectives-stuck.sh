@@ -18,10 +18,10 @@ sweep() { "$program" sweep "$1.json" --runs 2 "${@:2}"; }
 
 expect "run misses the objective" 1 "$program" run hung.json
 tells "  by the time for which the leader was stuck" "FAIL failover_ms was 25 s"
-tells "  which the results show" "partitions (stuck): 25 s"
+tells "  which the results show" "partitions (stall): 25 s"
 expect "sweep agrees" 1 sweep hung --store hung.db
 tells "  on that time" "missed failover_ms <= 20s; the worst took 25 s"
-tells "  and shows it too" "partitions (stuck): p50 25 s"
+tells "  and shows it too" "partitions (stall): p50 25 s"
 expect "test agrees" 1 "$program" test hung.json --runs 2
 expect "compare agrees" 1 "$program" compare hung.json --set network.loss=0.001 --runs 2 --strict
 expect "report agrees" 1 "$program" report hung.db --out page

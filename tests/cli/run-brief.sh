@@ -36,7 +36,9 @@ plan follower '{"duration": "20s", "clients": [{"propose": {"every": "50ms"}}],
  "timeline": [{"at": "5s", "do": "crash", "node": "follower", "for": "5s"}]}'
 expect "a zone of one node may have an inner link, written as a list" 0 "$program" run "$folder/follower.json"
 tells "a fault that cost no leader is still named" "5 s crash n" "(a follower), until 10 s"
-tells "a snapshot that takes no time gets a caveat" "Snapshots have no size"
+holds "a snapshot that played no part is not mentioned" lacks -E "[Ss]napshot"
+"$program" run -v "$folder/follower.json" >"$folder/out"
+tells "with -v, a snapshot that takes no time gets a caveat" "Snapshots have no size"
 "$program" run "$folder/follower.json" >"$folder/out" \
     --set 'timeline=[{"at": "5s", "do": "partition", "sides": [["zone:leader"], ["others"]]}]'
 tells "a zone that holds the quorum is noted for any fault on zone:leader" "Zone a holds 2 of the 3 voters"

@@ -538,12 +538,6 @@ def campaign_messages(ctx, record, kind, **fields):
     return [one for one in found if 0 <= ctx.campaign["term"] - one["term"] <= ctx.campaign["prevote"] or one["reject"]]
 
 
-@checks_sentence(r"^Of the \d+ vote requests, ", r"^Another (?:\d+ )?requests? ")
-def vote_request_counts_add_up(ctx):
-    count, answers = re.findall(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", ctx.paragraph)[0]
-    return int(count) == sum(map(int, re.findall(r"\d+", answers))) + answers.count("Another request")
-
-
 @checks_sentence(r"\d of \d+ \({ns}\)")
 def got_votes(ctx, voters):
     voters -= {ctx.node}

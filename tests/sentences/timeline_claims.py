@@ -310,32 +310,3 @@ def had_not_answered(ctx, voters):
     return not voters & Ballots(ctx.facts, ctx.campaign).granted or ctx.campaign["prevote"]
 
 
-REQUEST_FATES = {
-    "had already voted": ("refused", {"why": "voted already"}),
-    "already had a leader": ("refused", {"why": "knows a leader"}),
-    "with a newer log": ("refused", {"why": "log older"}),
-    "recently heard from a leader": ("refused", {"why": "leader lease"}),
-    "was in a higher term": ("refused", {"why": "term older"}),
-    "a node that was down": ("lost", {"reason": "receiver down"}),
-    "lost on a broken link": ("lost", {"reason": "link down"}),
-    "lost in transit": ("lost", {"reason": "loss"}),
-    "dropped by the scenario": ("lost", {"reason": "dropped by the scenario"}),
-    "there was no connection": ("lost", {"reason": "connection closed"})}
-
-
-@checks_sentence(r"^(?:The only|Both|All \d+|Of the \d+) vote requests?", r"^Another (?:\d+ )?requests? ")
-def requests_met_their_fate(ctx):
-    """Checks that at least as many of the node's requests as stated were refused or lost for each stated reason."""
-    parts = re.sub(r"^Of the \d+ vote requests, ", "", ctx.sentences[-1]).split(", ")
-    stated = [(part, REQUEST_FATES[words]) for part in parts for words in REQUEST_FATES if words in part]
-    if not stated:
-        raise Unknown
-    # A paragraph without a subject sums up the campaigns of all nodes.
-    nodes = re.findall(r"^(?:While [^,]*, )?(n\d)", ctx.paragraph) or ([ctx.label] if ctx.label in ctx.facts.names else ctx.facts.names)
-    for part, (record, fields) in stated:
-        count = re.search(r"\d+", part)
-        found = [one for one in ctx.facts.find(record, **fields)
-                 if one.get("candidate") in nodes or one["node"] in nodes and one.get("kind") in ("vote", "prevote")]
-        if len(found) < (int(count[0]) if count else 1 + part.startswith("Both")):
-            return False
-    return True

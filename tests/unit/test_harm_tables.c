@@ -887,20 +887,20 @@ DECISIONS(each_occurrence_of_a_fault_excuses_one_election, excuses)
 static const struct decision actions[] = {
     {"a trigger never fires",
      RAFT("10s") LED(NEVER("")),
-     "text: the crash in $.timeline?1? never fired (its trigger is became_leader event number 5) "
+     "text: the crash in timeline?1? never fired (its trigger is became_leader event number 5) "
      "| timeline.not_fired: 1 | status: 6"},
     {"two never fire",
      RAFT("10s") LED(NEVER("") NEVER("")),
-     "text: the crash in $.timeline?1? *; 1 more also had no effect | timeline.not_fired: 2"},
+     "text: the crash in timeline?1? *; 1 more also had no effect | timeline.not_fired: 2"},
     {"an optional one need not", RAFT("10s") LED(NEVER(", 'optional': true")), "harms: none"},
     {"a fault meets no message",
      RAFT("10s") LED(IDLE_DROP("")),
-     "text: the drop in $.timeline?1? had no effect because *; "
+     "text: the drop in timeline?1? had no effect because *; "
      "mark it \"optional\" if that may happen"},
     {"the fault without effect is named, not the others",
      RAFT("10s")
      LED(N3_DOWN("2s", "1s") IDLE_DROP("") THEN("4s", "pause", ON("n2") FOR("500ms"))),
-     "text: the drop in $.timeline?2? had no effect * | timeline.not_fired: 1"},
+     "text: the drop in timeline?2? had no effect * | timeline.not_fired: 1"},
     {"a fault of no length need not", RAFT("10s") LED(IDLE_DROP(FOR("0s"))), "harms: none"},
     {"nor need a repair", RAFT("10s") LED(THEN("2s", "heal", ON("all"))), "harms: none"},
     {"chaos is too rare for the run",

@@ -666,11 +666,11 @@ static const struct decision verdicts[] = {
      "status: 1 | why: no leader was elected in *, and a node takes up to * to start; *"},
     {"a target is missing for want of a leader",
      RAFT("10s") TIMELINE(AT("1ms", "crash", ON("leader"))),
-     "status: 6 | why: $.timeline?0? (crash at *) matched no target; "
+     "status: 6 | why: timeline?0? (crash at *) matched no target; "
      "there was no leader, so try * | failure: $.timeline?0? | harms: none"},
     {"or beside a leader",
      RAFT("10s") LED(THEN("5s", "crash", ON("candidate")) THEN("6s", "pause", ON("n2"))),
-     "status: 6 | why: $.timeline?1? (crash at 5*s) matched no target"},
+     "status: 6 | why: timeline?1? (crash at 5*s) matched no target"},
     {"or in the ISR",
      KAFKA("20s") TIMELINE(AT("10s", "crash", ON("non-isr-follower:t/0"))),
      "why: *; it needs a running follower outside the ISR"},
@@ -748,7 +748,7 @@ static const struct decision verdicts_of_partitions[] = {
      UNREPLICATED("40s")
      TIMELINE(AT("10s", "crash", ON("partition-leader:t/1"))
      THEN("30s", "pause", ON("partition-leader:t/1"))),
-     "status: 6 | why: $.timeline?1? (pause at *) matched no target* | failure: $.timeline?1?"},
+     "status: 6 | why: timeline?1? (pause at *) matched no target* | failure: $.timeline?1?"},
     {"the limit of events leaves open what could still pass",
      BROKER_CUT_OFF EXPECT("'partition.leader_changes': '>= 1'"),
      "status: 6 | got: undecided the run was cut off | harms: none"},

@@ -87,7 +87,9 @@ static int explain_scenario(const char *program, const struct scenario *scenario
     if (tolerant.sets.count && apply_variant(&tolerant, scenario, &changed)) {
         for (uint32_t i = 0; i < scenario->item_count; i++) /* the lines of the user's file */
             changed.items[i].place = scenario->items[i].place;
-        explain_run(program, &changed, given, &more);
+        struct explain_flags flags_used = *given;
+        flags_used.options.skips_fault = true;
+        explain_run(program, &changed, &flags_used, &more);
     } else {
         explain_run(program, scenario, given, settings);
     }

@@ -7,7 +7,6 @@
 #include "sim/cluster/repair.h"
 #include "sim/cluster/sets.h"
 #include "sim/explain/advice/advice.h"
-#include "sim/explain/blame.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/end_state.h"
 #include "sim/explain/partitions.h"
@@ -35,8 +34,8 @@ static struct raft_set exited_brokers(const struct explain *explain, struct raft
     for (uint32_t id = 0; (id = raft_set_next(&nodes, id));) {
         const struct fault_query erased = {
             .during = timespan_at(at_ns), .node = id, .effects = EFFECT(ERASES_DISK)};
-        if (!find_broker_wait(&explain->watch->brokers, AWAITS_RESTART, id, at_ns, at_ns) ||
-            fault_find(explain->cluster, erased))
+        const struct record *exit = exit_before(&explain->watch->events, id, at_ns);
+        if (!exit || exit->detail != CRASH_UNREGISTERED || fault_find(explain->cluster, erased))
             raft_set_remove(&nodes, id);
     }
     return nodes;
@@ -374,13 +373,9 @@ static void count_partition_if_offline(const struct explain *explain,
     /* A running eligible replica will soon become the leader, so the partition is not offline. The
      * exception: the metadata names no leader (last->agreed is 0), and a fault blocks that
      * replica's heartbeats to the controller. */
-    for (uint32_t id = raft_set_next(&running, 0); id; id = raft_set_next(&running, id)) {
-        const struct timespan now = timespan_at(explain->run->simulated_ns);
-        if (last->agreed ||
-            !fault_delaying_messages(
-                explain, select_broker_heartbeats(id, cluster_leader(explain->cluster), now)))
+    for (uint32_t id = raft_set_next(&running, 0); id; id = raft_set_next(&running, id))
+        if (last->agreed || !heartbeats_are_blocked(explain, id))
             return;
-    }
     if (!offline->count++)
         offline->first = partition;
     if (offline->first_with_others == NO_PARTITION && !set_empty(&others))
@@ -455,9 +450,10 @@ static void add_offline_partition_advice(const struct explain *explain,
         .in_sync_run = !set_empty(&in_sync_running),
         .others_run = !set_empty(&others_running),
         .allows_unclean = offline.unclean};
-    for (size_t i = 0; i < explain->watch->brokers.cache_count; i++)
-        evidence.lost_cache |=
-            raft_set_has(&offline.eligible, explain->watch->brokers.caches[i].broker);
+    for (const struct record *one = NULL;
+         (one = next_event(&explain->watch->events, KINDS(RECORD_CACHE_LOST),
+                           (struct interval){0, NS_MAX}, one));)
+        evidence.lost_cache |= raft_set_has(&offline.eligible, one->node);
     if (evidence.other_count && scenario->elector == &elector_kraft) {
         uint32_t topic = scenario->layout.topic_of[offline.first_with_others];
         evidence.topic = scenario->topic_names[topic];

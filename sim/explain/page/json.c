@@ -167,7 +167,8 @@ static void add_run(const struct explain *explain, cJSON *tree)
     struct run_part part = part_to_explain(explain->run);
     part.time = period_to_explain(explain->run, part);
     struct recovery_steps recovery_steps = list_recovery_steps(explain);
-    ADD_KEYS(tree, KEY("timeline", tree_of_timeline(explain, part, timeline_of_verdict(explain))),
+    ADD_KEYS(tree,
+             KEY("timeline", tree_of_timeline(explain, part, timeline_of_verdict(explain, NULL))),
              KEY("partition_outages", tree_of_partition_outages(explain)),
              KEY("records_lost", lines_to_json(lost_records_lines(explain))),
              KEY("recovery", recovery_steps_json(&recovery_steps)),

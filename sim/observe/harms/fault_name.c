@@ -1,5 +1,8 @@
 #include "sim/observe/harms/fault_name.h"
 
+#include <string.h>
+
+#include "sim/base/paths.h"
 #include "sim/observe/judge/promise.h"
 
 const char *node_names_text(const struct scenario *scenario, const struct raft_set *set)
@@ -165,4 +168,10 @@ const char *fault_targets_text(const struct scenario *scenario, const struct dee
     if (fault->both && raft_set_count(&fault->from) + raft_set_count(&fault->to) == 2)
         return str("between %s and %s", from, to);
     return str("from %s to %s%s", from, to, IF(fault->both, " in both directions"));
+}
+
+const char *entry_path(const struct item *entry)
+{
+    const char *path = entry->place.path;
+    return starts_with(path, "$.") ? path + strlen("$.") : path;
 }

@@ -19,5 +19,7 @@ const char *fault_targets_text(const struct scenario *scenario, const struct dee
 /* Says which fault a sign of not-survived is about, without the harm's length: "the cluster did not
  * survive the crash of n2 at 20 s". Defined with that harm. */
 const char *describe_fault_not_survived(const struct harm_view *view, const struct harm_sign *sign);
+/* Returns the entry's name as --set takes it, such as "timeline[2]", or the flag that added it. */
+const char *entry_path(const struct item *entry);
 
 #endif

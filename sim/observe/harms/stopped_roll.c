@@ -1,5 +1,6 @@
 /* Describes a wait for a healthy cluster that never ended. Two harms report it: step-unfinished and
  * fault-not-fired. */
+#include "sim/observe/harms/fault_name.h"
 #include "sim/observe/harms/harm.h"
 
 bool roll_blocked_itself(const struct cluster_state *cluster)
@@ -39,8 +40,8 @@ const char *stopped_roll_text(const struct cluster_state *cluster)
     if (wait->is_healthy && turn && turn->running &&
         action_does(turn->action, EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS)))
         return str("the %s in %s waited for the %s in %s, which never completed",
-                   item->action->name, item->place.path, turn->action->name,
-                   cluster->scenario->items[turn->item].place.path);
+                   item->action->name, entry_path(item), turn->action->name,
+                   entry_path(&cluster->scenario->items[turn->item]));
     const char *why = obstacle_text(cluster, wait->obstacle);
     bool is_same_roll = turn && (turn->item + 1 == wait->item || wait->obstacle.is_own ||
                                  (!item->turns && turn->action == item->action));
@@ -54,7 +55,7 @@ const char *stopped_roll_text(const struct cluster_state *cluster)
         return str("the roll stopped after %s, because %s",
                    node_name(cluster, raft_set_next(&turn->hit, 0)), why);
     if (turn && turn->item + 1 == wait->item)
-        return str("the roll in %s stopped, because %s", item->place.path, why);
+        return str("the roll in %s stopped, because %s", entry_path(item), why);
     return str("the %s in %s never began, because %s", item->turns ? "roll" : item->action->name,
-               item->place.path, why);
+               entry_path(item), why);
 }

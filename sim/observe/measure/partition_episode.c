@@ -260,12 +260,13 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
         *gap = next;
         state->gap = state->last_gap = (uint32_t)episodes->gap_count;
     }
-    bool is_alone =
-        leader == LEADER_FAILED && !is_gone && !raft_set_has(&episodes->health.hung, state->leader);
+    /* Kafka never replaces a leader whose disk hangs, however many replicas are in sync. */
+    bool is_hung = !is_gone && raft_set_has(&episodes->health.hung, state->leader);
+    bool is_alone = leader == LEADER_FAILED && !is_gone && !is_hung;
     gap->alone_ns = is_alone ? min_u64(gap->alone_ns, cluster->now_ns) : NS_MAX;
     stopwatch_set(&gap->too_few,
                   (state->offline && state->stopped) ||
-                      !partition_can_fail_over(&episodes->health, cluster, &group),
+                      (!is_hung && !partition_can_fail_over(&episodes->health, cluster, &group)),
                   cluster->now_ns);
     struct partition_episode *episode = last(episodes, partition);
     if (!state->open || leader != LEADER_FAILED || episode->stopped_ns != UINT64_MAX)

@@ -67,7 +67,9 @@ static void causes_row(const struct partitions_page *table)
     struct strs causes = {0};
     struct short_text crash = broker_process_end_label(table->page->report->run);
     for (enum partition_cause cause = 0; cause < PARTITION_CAUSE_COUNT; cause++) {
-        const char *name = cause == PARTITION_LOST_CRASH ? crash.text : partition_cause_name(cause);
+        const char *name = cause == PARTITION_LOST_CRASH   ? crash.text
+                           : cause == PARTITION_LOST_STUCK ? "stall"
+                                                           : partition_cause_name(cause);
         uint32_t count = table->by_cause[cause], open = table->open[cause];
         strs_add(&causes, IF(count, "%s %s%s", name, str_count(count),
                              IF(open, " (%s unfinished)", str_count(open))));
@@ -185,6 +187,8 @@ static const char *cause_cell(const struct page *page, const struct partition_ep
     const char *words =
         episode->cause == PARTITION_LOST_CRASH
             ? ending_words(how_broker_process_ended(page->report->run->cluster, episode))->word
+        : episode->cause == PARTITION_LOST_STUCK
+            ? "stall"
             : partition_cause_words((enum partition_cause)episode->cause);
     if (!partition_cause_is_fault(episode->cause) && episode->cause != PARTITION_LOST_STOP)
         return words;
@@ -238,7 +242,7 @@ static void episode_rows(const struct partitions_page *table)
                                     {.title = "cause"},
                                     {"detect", .right = true, .hidden = narrow},
                                     {"elect", .right = true, .hidden = narrow},
-                                    {"publ.", .right = true, .hidden = narrow},
+                                    {"apply", .right = true, .hidden = narrow},
                                     {"TOTAL", .right = true},
                                     {"acked", .right = true, .hidden = narrow},
                                     {.title = "leader"}}};

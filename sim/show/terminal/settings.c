@@ -6,10 +6,11 @@
 void page_settings(const struct page *page)
 {
     const struct scenario *scenario = page->scenario;
-    struct strs paragraphs = STRS(
-        IF(*scenario->description, "Scenario: %s", scenario->description),
-        page->report->brief ? settings_caveat(scenario) : settings_words(scenario),
-        system_start_warning(scenario), slow_reconnect_warning(scenario, TERMINAL_HINT("--set")));
+    struct strs paragraphs =
+        STRS(IF(*scenario->description, "Scenario: %s", scenario->description),
+             page->report->brief ? settings_caveat(scenario) : settings_words(scenario),
+             system_start_warning(scenario),
+             page->report->brief ? "" : slow_reconnect_warning(scenario, TERMINAL_HINT("--set")));
     if (page->doc->format == DOC_JSON)
         DOC_SECTION(page->doc, "SETTINGS");
     for (size_t i = 0; i < paragraphs.count; i++)

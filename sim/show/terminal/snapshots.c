@@ -25,8 +25,7 @@ static bool snapshot_costs_nothing(const struct cluster_state *cluster,
 }
 
 /* Prints the SNAPSHOTS section, if any follower needed a snapshot. A brief report omits it
- * unless a catch-up is unfinished or had an outdated snapshot, but still warns if snapshots cost
- * nothing. */
+ * unless a catch-up is unfinished or had an outdated snapshot. */
 void page_snapshots(const struct page *page)
 {
     const struct catch_ups *all = measures_catch_ups(page->report->run->measures);
@@ -35,17 +34,13 @@ void page_snapshots(const struct page *page)
     bool wanted = !page->report->brief;
     for (size_t i = 0; i < all->count; i++)
         wanted |= all->items[i].end == CATCH_UP_OPEN || all->items[i].outdated;
-    if (!worst)
+    if (!worst || !wanted)
         return;
     const char *caveat = snapshot_costs_nothing(page->report->run->cluster,
                                                 &all->snapshot_transfers[worst->snapshot_transfer])
                              ? "Snapshots have no size or restore time in this scenario. Set "
                                "\"size\" and \"restore\" in cluster.raft.snapshot."
                              : "";
-    if (!wanted) {
-        DOC_SAY(page->doc, caveat, .gap = true);
-        return;
-    }
     DOC_SECTION(page->doc, "SNAPSHOTS",
                 .note = str("   %s sent", str_count(all->snapshot_transfer_count)));
     for (size_t i = 0; i < all->count; i++) {

@@ -11,7 +11,6 @@
 #include "sim/explain/connections.h"
 #include "sim/explain/findings.h"
 #include "sim/explain/page/picture/parts.h"
-#include "sim/explain/page/picture/plain.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
 #include "sim/explain/timeline.h"
@@ -141,10 +140,10 @@ static uint64_t last_leader_contact_ns(const struct explain *explain, uint32_t c
         return UINT64_MAX;
     /* If the node led after it last heard from a leader, its wait began only when it stepped
      * down. */
-    for (uint32_t i = campaign; start->heard && i-- > 0 && campaigns[i].at_ns >= start->heard_ns;)
-        if (campaigns[i].node == campaigns[campaign].node && campaigns[i].won &&
-            !campaigns[i].prevote)
-            return start->restart.at_ns;
+    const struct campaign *won =
+        last_election_won(explain, campaigns[campaign].node, campaigns[campaign].at_ns);
+    if (won && won->at_ns >= start->heard_ns)
+        return start->restart.at_ns;
     return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 
@@ -219,15 +218,11 @@ static const char *describe_others_down(const struct explain *explain, const str
 {
     const struct cluster_state *cluster = explain->cluster;
     struct raft_set down = {0};
-    for (size_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *fault = &cluster->deeds[i];
-        bool lasts = fault->began_ns <= outage->begin_ns &&
-                     (fault->running || fault->ended_ns > outage->begin_ns);
-        for (uint32_t id = 0; lasts && (id = raft_set_next(&fault->hit, id));)
-            if (action_does(fault->action, EFFECT(KEEPS_DOWN)) && id != outage->lost &&
-                id != outage->by && members_vote(&cluster->scenario->members, id))
-                raft_set_add(&down, id);
-    }
+    struct fault_query query = {.during = timespan_at(outage->begin_ns),
+                                .effects = EFFECT(KEEPS_DOWN)};
+    while ((query.node = raft_set_next(&cluster->scenario->members.voters, query.node)))
+        if (query.node != outage->lost && query.node != outage->by && fault_find(cluster, query))
+            raft_set_add(&down, query.node);
     return IF(raft_set_count(&down), ", with %s down", names_text(explain, &down));
 }
 
@@ -399,7 +394,7 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
 static cJSON *timeline_json(struct explain explain)
 {
     explain.options = &(struct explain_options){0};
-    return lines_to_json(timeline_of_verdict(&explain));
+    return lines_to_json(timeline_of_verdict(&explain, NULL));
 }
 
 /* The head lists the faults as they were planned. This names those that never began, except for
@@ -414,7 +409,7 @@ static const char *unfired_actions_text(const struct run *run)
         const struct item *item = &run->scenario->items[i];
         if (!outcomes->items[i].first && !action_does(item->action, EFFECT(HEALS)) &&
             (item->optional || !has_harm))
-            strs_add(&unfired, str("the %s in %s", item->action->name, item->place.path));
+            strs_add(&unfired, str("the %s in %s", item->action->name, entry_path(item)));
     }
     if (unfired.count > NAMED_MAX)
         return str("%s and %s never fired", unfired.items[0],

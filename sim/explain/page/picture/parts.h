@@ -27,6 +27,11 @@ void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *o
  * applies until the next entry. */
 cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node);
 
+/* Adds "simulated", a sentence on what was simulated, and the list "checks". */
+void add_system_and_checks_json(const struct run *run, cJSON *tree);
+/* Returns the label of a fault's bar, without the symbols that the terminal uses for links. */
+const char *fault_label(const struct page *page, const struct deed *fault);
+
 /* Adds "whatIf" to the page's JSON: the faults that the user can add from the page, and the command
  * that reruns with one. */
 void add_what_if_menu(const struct page_source *source, cJSON *tree);

@@ -1,7 +1,7 @@
-#include "sim/explain/page/picture/plain.h"
-
+/* Builds the parts of a run's page that a reader needs who has not seen the scenario. */
 #include <string.h>
 
+#include "sim/explain/page/picture/parts.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/system_title.h"
 #include "sim/show/fault_words.h"

@@ -144,12 +144,8 @@ static void store_cut_links_if_changed(struct states *states, const struct clust
 static void store_partition_health_if_changed(struct states *states,
                                               const struct cluster_state *cluster)
 {
-    struct troubled troubled = find_unhealthy_partitions(cluster);
     struct str_scope scope = str_scope_begin();
-    struct strs lines = STRS(unhealthy_partitions_text(cluster, &troubled));
-    for (uint32_t i = 0; i < troubled.named; i++)
-        strs_add(&lines, partition_state_text(cluster, troubled.partitions[i]));
-    const char *words = strs_join(lines, "\n");
+    const char *words = strs_join(describe_partitions(cluster), "\n");
     if (strcmp(words, text_of(&states->troubled)) != 0)
         ADD_ITEM(states->partitions, LIST(microseconds_json(cluster->now_ns), TREE(words)));
     text_clear(&states->troubled);

@@ -1,6 +1,7 @@
 /* Detects faults and operator actions that tested nothing, because they never began or changed
  * nothing. Each action reports the latter itself: see sim/cluster/world/effect.h. */
 #include "sim/cluster/faults.h"
+#include "sim/observe/harms/fault_name.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/metrics/items.h"
 
@@ -107,7 +108,7 @@ static const char *describe_unfired_faults(const struct harm_view *view,
 {
     const struct item *entry = &view->cluster->scenario->items[result->subject];
     const char *why = why_no_effect(view, result->subject);
-    const char *fault = str("the %s in %s", entry->action->name, entry->place.path);
+    const char *fault = str("the %s in %s", entry->action->name, entry_path(entry));
     const char *others =
         IF(result->count > 1, "; %s more also had no effect", str_count(result->count - 1));
     if (view->cluster->health_wait.is_overdue &&
