@@ -59,8 +59,8 @@ static uint64_t median_outage_ns(const struct trial_variant *variant)
 static void run_before_and_after(const struct scenario *logged, const struct trial_variant *change,
                                  uint32_t seeds, struct simulation *simulation)
 {
-    struct trials trials = {logged, .goal = {HARM_COUNT, .gauge = GAUGE_LEADERLESS}, .seed = 1,
-                            .jobs = 1, .event_limit = EVENTS_BUDGET};
+    struct trials trials = {logged, .goal = {HARM_COUNT, measure_of_metric("outage.total_ms")},
+                            .seed = 1, .jobs = 1, .event_limit = EVENTS_BUDGET};
     struct trial_variant without = {0}, with = {0};
     /* A leader that cannot commit counts as lost only if a client writes. */
     add_writing_client(logged, &without);

@@ -3,5 +3,5 @@
 
 seeds=(62 63)
 ! at_full_speed || ! beyond_sample || seeds=(1 "$(few_or_all 20 200)")
-holds "a row's command reproduces it; an objective, other targets or a harmless fault remove no cure, and add no cause" \
+holds "run and sweep reproduce each row; the first change worsens nothing; an objective, other targets or a harmless fault remove no cure, and add no cause" \
     python3 -B tests/drawn/advice_laws.py "$program" "$folder/laws" "${seeds[@]}"

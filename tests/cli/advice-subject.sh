@@ -47,7 +47,7 @@ holds "a quick repair of a passing crash is no change" reruns_have '[change("Res
 
 explain "$(kafka "$three_replicas")"', "duration": "45s", "objectives": {"client.wait_ms": "<= 2s"}, "elector": {"replica_lag": "10s"},
  "timeline": [{"at": "10s", "do": "delay", "to": "b2", "both": true, "add": "500ms", "for": "30s"}]' --set 'clients[0].produce.every=100ms'
-holds "not having a passing network fault is a cause's row" advised "Without the" "Remedy: fix the network"
+holds "not having a passing network fault is a cause's row" eval 'advised "Without the added latency" && lacks "fix the network"'
 
 explain "$(kafka "$three_replicas" ', "acks": "1"')"', "duration": "25s", "objectives": {"failover_ms": "<= 5s"},
  "timeline": [{"at": "5s", "do": "isolate", "node": "b1", "for": "12s"}]'
@@ -108,7 +108,7 @@ plan halves '{"duration": "50s", "seed": 772, "network": {"transport": "tcp", "l
 "$program" explain "$folder/halves.json" --runs 3 --jobs 1 >"$folder/out"
 holds "a fault that doubles the outage is named, although the clients wait as long without it" \
     blamed "the added latency from n2"
-holds "the table has the measure of the verdict, and not only the wait" says_like "RERUNS [^|]*(partition leader|without a leader|leaderless)"
+holds "the table has the measure of the verdict, and not only the wait" says_like "RERUNS [^|]*longest partition outage"
 
 plan removed '{"seed": 67, "duration": "125s", "cluster": {"nodes": 3, "zones": ["a", "b", "c"], "raft": {"preset": "k3s"}},
  "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.25]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},

@@ -68,7 +68,7 @@ explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader",
 holds "a timeout that outlasts pauses says what it costs in a crash" advised Lengthen "In a single crash, clients wait"
 explain_raft_scenario nomad-1.8 3 '{"at": "9s", "do": "flap", "node": "n2", "down": "5s", "up": "9s"}'
 holds "a follower that returns and deposes calls for a version with pre-vote" advised "with pre-vote (Nomad 1.9"
-holds "and then for a mended link" advised "Fix the network"
+holds "and the flapping link is a cause" blamed "link failure"
 explain_raft_scenario etcd-3.4 3 '{"at": "9s", "do": "cut", "to": "n2"}'
 holds "so does a term that climbs while the leader serves" advised "pre-vote = true"
 explain_raft_scenario hashicorp-1.6 3 '{"at": "9s", "do": "pause", "node": "n2", "for": "900ms"}' --set 'cluster.raft.quorum_timeout=100ms' \

@@ -9,9 +9,9 @@ holds "the usual cure of lost records comes first, although clients wait a littl
 holds "  and a wait that only changes its name is no new harm" eval '! advised "acks = all" "replication factor 3" "New harm"'
 holds "half of that cure says what it costs" advised "acks = all for the producer) Worse: longest wait and failed requests"
 holds "a setting is a cause" blamed "isolation of b1" "producers that wait only for the leader"
-holds "a cause's remedy is on its row" advised "Without the network isolation" "Remedy: fix the network" "timeline[0].skip=true"
+holds "a cause has a row with its flag" advised "Without the network isolation" "timeline[0].skip=true"
 holds "rows from few runs say so" says "The rows rest on only 4 runs"
-holds "no figure interrupts a row's text" says "median of 3 other" "- Give each partition more replicas (replication factor 3) 102/10"
+holds "no figure interrupts a row's text" says "median of seeds 7..9" "- Give each partition more replicas (replication factor 3) 102/10"
 holds "the table fits 80 columns" fits
 
 explain incidents/two-of-three --runs 2
@@ -20,6 +20,7 @@ holds "half a cure says what remains, and a wait without an end has no length" \
 
 explain incidents/backlog --runs 2
 holds "an earlier outage is no cause of a backlog" eval 'blamed "disk slowdown" && lacks "Without the full disk"'
+holds "  and the cause's remedy is on its row" advised "Without the disk slowdown" "Remedy: use faster"
 holds "  and a longer session timeout does not end the backlog" lacks "Lengthen the session timeout"
 
 explain incidents/not-split --runs 2 --format json
@@ -61,7 +62,7 @@ holds "a fault with a problem of its own is not enough alone" eval 'blamed "disk
 beyond_sample || exit 0
 
 explain incidents/slow-leader --runs 2 --format json
-holds "a reaction that only changes the kind of outage says so" reruns_have 'change("Move leadership") | select(.is_pair | not) | noted("clients wait as long")'
+holds "a reaction that only changes the kind of outage is no row" reruns_have '[change("Move leadership") | select(.is_pair | not)] == []'
 
 explain incidents/spare-controllers --runs 8
 holds "more controllers get no credit for a crash that then misses the replicas" eval 'advised "replication factor 4" && ! advised "5 controllers"'
@@ -77,9 +78,6 @@ holds "a reaction that loses records comes last" reruns_have 'changes[-1] | .thi
 explain incidents/two-replicas --format json
 holds "a third replica comes before a lower minimum ISR size, which is a risk" reruns_have '
     (changes[0].text | contains("replication factor 3")) and (changes[-1] | (.text | contains("fewer in-sync")) and noted("Risk"))'
-
-explain incidents/stale-consumer
-holds "a change that helps only this seed shows the others" advised "replica.lag.time.max.ms = 10000" "17/53" "not clearly on the others"
 
 explain incidents/bystander --format json
 holds "a follower's earlier fault is no cause" reruns_have 'without[0] | .entry == "timeline[0]" and (.is_cause or .shown | not)'

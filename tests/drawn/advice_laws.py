@@ -2,11 +2,13 @@
 
 usage: advice_laws.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]
 A cure is a single change that removes the problem. It may have another value in another explanation, so only its kind is compared."""
+import csv
 import json
 import re
 import shlex
 import sys
 from collections.abc import Iterator
+from statistics import median_low
 
 from laws.case import Case, require
 from laws.reading import figure, harms
@@ -18,9 +20,13 @@ FAILURES = ("command.refused", "command.unknown", "read.refused", "read.unknown"
 WAIT = "client.wait_ms"
 
 
+def explanation_of(case: Case, name: str, scenario: Json) -> Json:
+    return json.loads(case.shared_output("explain", name, scenario, "--format", "json", "--jobs", "1"))
+
+
 def rows_of(case: Case, name: str, scenario: Json) -> list[Json]:
-    explained = json.loads(case.shared_output("explain", name, scenario, "--format", "json", "--jobs", "1"))
-    return explained["reruns"]["rows"] if explained["reruns"] else []
+    reruns = explanation_of(case, name, scenario)["reruns"]
+    return reruns["rows"] if reruns else []
 
 
 def troubled_incident(case: Case) -> tuple[Json, list[Json]]:
@@ -66,10 +72,33 @@ def changes_of_table(case: Case, rows: list[Json], name: str, scenario: Json) ->
     yield from added_causes(rows, after)
 
 
+def public_figures(metrics: Json, measure: str) -> Json:
+    """Returns a row's figures from a run's metrics. The measure is left out if it is a statistic, or has a window."""
+    def number(name: str) -> float:
+        return float(metrics.get(name) or 0)
+    figures = {"wait_ms": number(WAIT), "failed": round(number("request.count") * number("request.failed_share")), "lost": number("data.lost")}
+    return figures | ({"measure": number(measure)} if measure in metrics and not isinstance(metrics[measure], dict) else {})
+
+
+def differing(shown: Json, figures: Json) -> list[str]:
+    """A time without an end has no length to compare."""
+    return [f"{key} {shown[key]}, not {value}" for key, value in figures.items()
+            if key not in shown["unended"] and abs((shown[key] or 0) - value) > 0.001]
+
+
+def swept(case: Case, row: Json, seeds: range, measure: str) -> list[Json]:
+    flags = [word for value in row["set"] for word in ("--set", value)]
+    table = case.command("sweep", "incident.json", "--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", "1", "--format", "csv", *flags)
+    return [public_figures(run, measure) for run in csv.DictReader(table.splitlines())]
+
+
 @law("Raft", "Kafka", "change", "without")
 def command_reproduces_row(case: Case) -> Iterator[str]:
-    """The command of every row runs to its end, and gives that row's wait, failed requests and lost records."""
+    """The flags of every row give its figures: `run` those of this seed, and `sweep` the medians of the other seeds."""
     scenario, rows = troubled_incident(case)
+    reruns, seed = explanation_of(case, "incident", scenario)["reruns"], scenario["seed"]
+    if not reruns["metric"]:
+        yield "the first column is no public metric"
     for row in rows:
         case.count(row["kind"], scenario)
         words, shown = shlex.split(row["command"]), row["this_seed"]
@@ -79,12 +108,29 @@ def command_reproduces_row(case: Case) -> Iterator[str]:
         result = json.loads(case.command(*words[1:], "--format", "json"))
         if "matched no target" in json.dumps(result):
             yield f"the command of '{row['text']}' stops at a fault without a target"
-        wait = figure(result, WAIT)
-        if all(abs((shown["wait_ms"] or 0) - one) > 0.001 for one in (wait, max(wait, figure(result, "client.cold_start_wait_ms")))):
-            yield f"'{row['text']}' has a wait of {shown['wait_ms']} ms, and its command {wait} ms"
-        counts = sum(figure(result, name) for name in FAILURES), figure(result, "data.lost")
-        if counts != (shown["failed"] + shown["failed_at_start"], shown["lost"]):
-            yield f"'{row['text']}' has {shown}, and its command {counts} failed and lost"
+        yield from (f"'{row['text']}' has {one}" for one in differing(shown, public_figures(result["metrics"], reruns["metric"])))
+        if sum(figure(result, name) for name in FAILURES) > shown["failed"] + shown["failed_at_start"]:
+            yield f"'{row['text']}' leaves out failed requests"
+        if row["shown"] and row["median"]:
+            runs = swept(case, row, range(seed + 1, seed + 1 + reruns["seeds"]), reruns["metric"])
+            medians = {key: median_low(run[key] for run in runs) for key in runs[0]}
+            yield from (f"'{row['text']}' has the median {one}" for one in differing(row["median"], medians))
+
+
+@law("Raft", "Kafka")
+def first_change_worsens_nothing(case: Case) -> Iterator[str]:
+    """On 60 seeds that `explain` did not use, the first change does not raise the problem's metric on far more seeds than it lowers it."""
+    scenario, rows = troubled_incident(case)
+    changes, measure = [row for row in rows if row["kind"] == "change"], explanation_of(case, "incident", scenario)["reruns"]["metric"]
+    require(changes and measure != "availability")
+    seeds = range(scenario["seed"] + 2000, scenario["seed"] + 2060)
+    before, after = swept(case, rows[0], seeds, measure), swept(case, changes[0], seeds, measure)
+    require("measure" in before[0])
+    case.count("change", scenario)
+    worse = sum(new["measure"] > 1.1 * old["measure"] for old, new in zip(before, after))
+    better = sum(old["measure"] > 1.1 * new["measure"] for old, new in zip(before, after))
+    if worse - better > 3 * (worse + better) ** 0.5:
+        yield f"'{changes[0]['text']}' raises {measure} on {worse} seeds, and lowers it on {better}"
 
 
 @law("cure")

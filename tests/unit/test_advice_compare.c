@@ -51,7 +51,7 @@ TEST_EACH(a_change_cuts_the_problem_by_a_quarter_beyond_chance, 0, countof(compa
     const struct trial_variant before = runs_of(comparisons[_i].before);
     const struct trial_variant after = runs_of(comparisons[_i].after);
     const struct trials trials = {
-        .goal = {HARM_long_outage, GAUGE_LEADERLESS, .endless_ns = 100 * NS_PER_S},
+        .goal = {HARM_long_outage, .measure.is_time = true, .endless_ns = 100 * NS_PER_S},
         .is_rare = count_other_problems(&before) < PROBLEM_RUNS_WANTED};
     ck_assert_msg(cuts_problem(&trials, &before, &after) == comparisons[_i].cuts, "%s",
                   comparisons[_i].claim);
@@ -59,13 +59,13 @@ TEST_EACH(a_change_cuts_the_problem_by_a_quarter_beyond_chance, 0, countof(compa
 }
 END_TEST
 
-TEST(a_median_includes_the_seeds_to_which_a_change_moves_the_problem)
+TEST(a_median_is_of_all_other_seeds_whether_or_not_they_have_the_problem)
 {
     const struct str_scope scope = str_scope_begin();
-    const struct trials trials = {.goal.harm = HARM_long_outage};
-    const struct trial_variant before = runs_of("9911111"), moved = runs_of("1111881");
-    ck_assert_ptr_eq(median_run(&trials, &before, &before, FIGURE_MEASURE), &before.scores[1]);
-    ck_assert(has_problem(median_run(&trials, &before, &moved, FIGURE_MEASURE)));
+    const struct goal goal = {.harm = HARM_long_outage};
+    const struct trial_variant runs = runs_of("9912348"), cut_short = runs_of("99?2");
+    ck_assert_ptr_eq(median_run(&goal, &runs, FIGURE_MEASURE), &runs.scores[4]);
+    ck_assert_ptr_null(median_run(&goal, &cut_short, FIGURE_MEASURE));
     str_scope_end(scope);
 }
 END_TEST
@@ -109,16 +109,13 @@ static struct trial_variant runs_like(struct score score, uint64_t measure)
 TEST_EACH(a_change_gains_nothing_by_dodging_a_fault_or_postponing_a_failure, 0, countof(gains))
 {
     const struct str_scope scope = str_scope_begin();
-    const struct trials trials = {.goal = {HARM_requests_failed, GAUGE_FAILED, .size = 9},
-                                  .bystanders = 2,
-                                  .first_faults = 1};
+    const struct trials trials = {
+        .goal = {HARM_requests_failed, .size = 9}, .bystanders = 2, .first_faults = 1};
     const struct trial_variant before = runs_like(gains[_i].before, 9);
     struct trial_variant after = runs_like(gains[_i].after, 0);
     after.sets_only = gains[_i].sets_only;
     ck_assert_msg(clearly_helps(&trials, &before, &after) == gains[_i].cuts, "%s", gains[_i].claim);
     ck_assert(helps_first_seed(&trials, &before, &after) == gains[_i].cuts);
-    ck_assert(faults_hit_alike(&trials, &before, &after, 1) ==
-              (median_run(&trials, &before, &after, FIGURE_MEASURE) != NULL));
     str_scope_end(scope);
 }
 END_TEST
@@ -127,7 +124,7 @@ TEST(a_gain_on_the_first_seed_alone_must_halve_its_measure)
 {
     const struct str_scope scope = str_scope_begin();
     const struct trials trials = {
-        .goal = {HARM_long_outage, GAUGE_LEADERLESS, .size = 8 * NS_PER_S}};
+        .goal = {HARM_long_outage, .measure.is_time = true, .size = 8 * NS_PER_S}};
     const struct trial_variant before = runs_of("888"), half = runs_of("488"),
                                less = runs_of("588");
     ck_assert(helps_first_seed(&trials, &before, &half));
@@ -139,7 +136,7 @@ END_TEST
 TEST(fewer_failures_are_no_gain_while_clients_wait_for_ever)
 {
     const struct str_scope scope = str_scope_begin();
-    const struct trials trials = {.goal = {HARM_long_outage, GAUGE_LEADERLESS}};
+    const struct trials trials = {.goal = {HARM_long_outage, .measure.is_time = true}};
     const struct trial_variant before = runs_like((struct score){.figures[FIGURE_FAILED] = 9}, 1);
     const struct trial_variant after = runs_like((struct score){.unended = 1U << FIGURE_WAIT}, 1);
     ck_assert(!clearly_cuts(&trials, &before, &after, FIGURE_FAILED));

@@ -212,15 +212,12 @@ TEST(a_fix_is_not_paired_with_one_that_overrides_it)
 }
 END_TEST
 
-TEST(a_score_counts_the_faults_before_the_first_leader_and_a_harmless_lack_of_a_quorum)
+TEST(a_score_counts_the_faults_during_the_cold_start)
 {
     struct advised *it = advised_run(SECONDS(8) ETCD THEN(
         FOR("1ms", "pause", "n3", "5ms") AND DO("3s", "pause", "'node': 'all', 'for': '500ms'")));
-    const struct score score =
-        score_of(it->run, &(struct goal){HARM_not_survived, GAUGE_LENGTH, .timeout_ns = NS_PER_S});
+    const struct score score = score_of(it->run, &(struct goal){.harm = HARM_COUNT});
     ck_assert_uint_eq(score.early_faults, entry_bit(1));
-    ck_assert(!harms_have(score.harms, HARM_not_survived));
-    ck_assert_uint_eq(score.figures[FIGURE_MEASURE], 500 * NS_PER_MS);
     advised_free(it);
 }
 END_TEST

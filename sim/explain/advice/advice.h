@@ -46,7 +46,7 @@ struct row {
     struct row *parts[2];     /* of a pair; the second is NULL if it needs the first */
     struct note *notes;
     size_t note_count;
-    uint64_t rank[3]; /* the keys by which changes are ordered */
+    uint64_t rank[6]; /* the keys by which changes are ordered */
     bool is_cause, is_enough_alone;
     bool is_shown; /* without -v */
 };
@@ -109,6 +109,10 @@ void note_removal(const struct advice *advice, struct row *row);
 void note_other_seeds(const struct advice *advice, struct row *row);
 /* Adds the notes that need further runs. */
 void note_further_checks(struct advice *advice, const struct run *run, struct row *row);
+/* A change of nodes, zones or replicas can move a role away from a fault. So this aims each fault
+ * that is a cause at every equivalent node. If one is clearly worse, the row becomes that run, and
+ * the result is true. `run` is the first row's run on this seed (luck.c). */
+bool aim_faults_at_worst_node(struct advice *advice, const struct run *run, struct row *row);
 /* Runs a change of settings through each routine, and notes its costs there (routine.c). */
 void note_routine_costs(struct advice *advice, struct row *row, const struct scenario *changed);
 

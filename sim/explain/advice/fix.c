@@ -63,6 +63,7 @@ struct fix pair_of_fixes(const struct fix *first, const struct fix *second)
         .traits = first->traits | second->traits,
         .waited_ns = max_u64(first->waited_ns, second->waited_ns),
         .shortens = first->shortens || second->shortens,
+        .changes_layout = first->changes_layout || second->changes_layout,
         .is_setting = first->is_setting || second->is_setting};
     variant_append_changes(&pair.variant, &first->variant);
     variant_append_changes(&pair.variant, &second->variant);
@@ -256,6 +257,7 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
         fix->condition = NULL;
     }
     fix->is_setting = is_configuration_change(fix);
+    fix->changes_layout = fix->effort == EFFORT_SERVERS || fix->effort == EFFORT_SHAPE;
     fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);
 }
@@ -263,13 +265,10 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
 /* Returns true if the goal's measure ignores a node that is down, however far behind that is. */
 static bool counts_only_running_nodes(const struct goal *goal)
 {
-    struct metric_ref ref;
-    const char *statistic;
-    if (goal->gauge != GAUGE_LIMIT)
+    if (!goal->measure.check)
         return goal->harm == HARM_followers_behind || goal->harm == HARM_replica_out_of_sync;
-    return expectation_resolve(goal->limit.check, &ref, &statistic) &&
-           metric_list_contains(harm_at(HARM_followers_behind)->expected_through.high,
-                                ref.metric->name);
+    return metric_list_contains(harm_at(HARM_followers_behind)->expected_through.high,
+                                goal->measure.ref.metric->name);
 }
 
 /* Returns false if this type of fix cannot cure the run's harm. For example, a change of timing
@@ -279,7 +278,7 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
     const struct goal *goal = fixes->goal;
     if (fix->traits & LOSES_SERVER && counts_only_running_nodes(goal))
         return false;
-    if (goal->harm == HARM_apply_stalled && goal->gauge != GAUGE_LIMIT)
+    if (goal->harm == HARM_apply_stalled && !goal->measure.check)
         return fix->traits & (REMOVES_FAULTS | AVOIDS_STALLS);
     if (goal->harm == HARM_safety || goal->harm == HARM_data_lost)
         return fix->traits & (goal->harm == HARM_safety ? KEEPS_SAFE : KEEPS_DATA);

@@ -65,6 +65,7 @@ struct fix {
     /* A hash of the setting that is undone, or 0. Fixes that undo different settings count as
      * different kinds. */
     uint64_t undone;
+    uint32_t reacts_to; /* 1 + the index of a timeline entry, or 0; it sets kinds apart too */
     struct trial_variant variant;
     /* Only for a reaction to a fault: the same steps late in that fault, and the longest_outage_ns
      * until then, or 0 if no outage is in progress then. */
@@ -77,18 +78,19 @@ struct fix {
     const char *own;
     enum effort effort;
     uint32_t traits;
-    bool assumes_plan;  /* the fix applies only if a crash was planned downtime */
-    bool names_version; /* `own` names another version, not a setting */
-    bool by_command;    /* an operator's command transfers leadership or configures autopilot */
-    bool shortens;      /* the fix shortens a timeout after which a leader counts as lost */
-    bool lengthens;     /* the fix lengthens the election timeout */
-    bool is_setting;    /* the fix changes the configuration and gives up no protection */
+    bool assumes_plan;   /* the fix applies only if a crash was planned downtime */
+    bool names_version;  /* `own` names another version, not a setting */
+    bool by_command;     /* an operator's command transfers leadership or configures autopilot */
+    bool shortens;       /* the fix shortens a timeout after which a leader counts as lost */
+    bool lengthens;      /* the fix lengthens the election timeout */
+    bool changes_layout; /* of nodes, zones or replicas */
+    bool is_setting;     /* the fix changes the configuration and gives up no protection */
 };
 
 /* Returns true if two fixes are of one kind. Of a pair, only the first fix is compared. */
 static inline bool is_same_kind_of_fix(const struct fix *a, const struct fix *b)
 {
-    return a->kind == b->kind && a->undone == b->undone;
+    return a->kind == b->kind && a->undone == b->undone && a->reacts_to == b->reacts_to;
 }
 
 /* An object of the scenario that holds settings, such as cluster.raft or an action's "set". */

@@ -34,7 +34,7 @@ bool removes_problem(const struct advice *advice, const struct row *row)
 /* The title of not_survived reads as a verdict, and not as the name of a harm. */
 static const char *harm_name(enum harm_id id)
 {
-    return id == HARM_not_survived ? "long outage during a fault" : harm_at(id)->title;
+    return id == HARM_not_survived ? "an outage until the repair" : harm_at(id)->title;
 }
 
 /* Returns the harms of one seed for which the change is not to blame. */
@@ -97,7 +97,7 @@ static void note_harms(const struct advice *advice, struct row *row)
                              harms_have(old_harms(&before->scores[i], &after->scores[i]), id),
                              harms_have(after->scores[i].harms, id));
         const char *harm = str("%s%s", harm_name(id), share_text(&seen));
-        bool is_subject = id == goal->harm && goal->gauge != GAUGE_LIMIT;
+        bool is_subject = id == goal->harm && !goal->measure.check;
         if (is_added(&seen, id)) {
             if (!adds)
                 add_note(row, harms_have(HARMS_OF_DATA, id) ? NOTE_RISK : NOTE_ADDS,
@@ -113,7 +113,7 @@ static void note_harms(const struct advice *advice, struct row *row)
 static void note_limit(const struct advice *advice, struct row *row, bool is_objective,
                        uint32_t position, const char *name)
 {
-    const struct missed_limit *limit = &advice->trials.goal.limit;
+    const struct rerun_measure *limit = &advice->trials.goal.measure;
     const struct trial_variant *after = &row->fix.variant;
     bool is_subject =
         limit->check && limit->is_objective == is_objective && limit->position == position;
@@ -160,15 +160,13 @@ static void note_figures(const struct advice *advice, struct row *row)
 {
     struct strs worse = {0};
     if (worsens(advice, row, FIGURE_MEASURE))
-        strs_add(&worse, goal_measure_name(&advice->trials.goal));
+        strs_add(&worse, measure_title(&advice->trials.goal.measure, &advice->scenario));
     if (worsens(advice, row, FIGURE_WAIT))
         strs_add_once(&worse, "longest wait");
     if (worsens(advice, row, FIGURE_FAILED))
         strs_add_once(&worse, "failed requests");
-    /* A deliberate failover changes the mean, but makes no other failover slower. */
-    if (!(row->fix.traits & MOVES_LEADER) && advice->trials.goal.gauge != GAUGE_FAILOVER &&
-        worsens(advice, row, FIGURE_FAILOVER))
-        strs_add(&worse, "mean failover");
+    if (worsens(advice, row, FIGURE_FAILOVER))
+        strs_add_once(&worse, "longest failover");
     if (worse.count)
         add_note(row, NOTE_WORSE, str("Worse: %s.", strs_and(worse)));
     if (!has_note(row, NOTE_RISK) &&
@@ -181,7 +179,6 @@ static void note_figures(const struct advice *advice, struct row *row)
 /* A timeout can improve a figure without serving any client sooner. */
 static void note_hidden_failures(const struct advice *advice, struct row *row)
 {
-    const struct goal *goal = &advice->trials.goal;
     const struct score *before = advice->before->scores, *after = row->fix.variant.scores;
     if (cuts(advice, row, FIGURE_WAIT))
         return;
@@ -189,17 +186,8 @@ static void note_hidden_failures(const struct advice *advice, struct row *row)
         add_note(row, NOTE_HIDES,
                  str("Only hides the outages: the leader still stalls for %s.",
                      str_span(after->hidden_ns)));
-    /* A stuck leader may only become a missing one, which is measured under another name. */
-    if (goal->gauge == GAUGE_LENGTH && goal->harm == HARM_not_survived && !has_problem(after) &&
-        harms_have(after->harms, HARM_not_survived) && before->figures[FIGURE_WAIT] &&
-        !falls_by_a_tenth(before->figures[FIGURE_WAIT], after->figures[FIGURE_WAIT]))
-        add_note(row, NOTE_HIDES, "Only changes the kind of outage: clients wait as long.");
-    bool measures_wait = goal->gauge == GAUGE_WAIT || goal->limit.is_clients_wait;
     if (after->client_timeouts_ns > before->client_timeouts_ns)
         add_note(row, NOTE_HIDES, "Only hides the failures: clients wait instead.");
-    else if (after->client_timeouts_ns < before->client_timeouts_ns && !row->fix.second &&
-             !measures_wait && !cuts(advice, row, FIGURE_FAILED))
-        add_note(row, NOTE_HIDES, "Only hides the delay: clients give up sooner.");
 }
 
 static void note_price(struct row *row, const struct fix_kind *kind)
@@ -235,19 +223,23 @@ static void note_side_effects(const struct advice *advice, struct row *row)
 
 void note_results(const struct advice *advice, const struct run *run, struct row *row)
 {
+    enum { SIGN_TEST_LEAST = 6 };
     note_hidden_failures(advice, row);
     note_harms(advice, row);
     note_figures(advice, row);
     note_limits(advice, run, row);
     note_side_effects(advice, row);
-    if (!clearly_helps(&advice->trials, advice->before, &row->fix.variant))
-        add_note(row, NOTE_SEED, "Helps on this seed, but not clearly on the others.");
+    /* With fewer seeds than a sign test needs, the table says so once for all rows. */
+    struct trials strict = advice->trials;
+    strict.is_rare &= advice->before->tried < SIGN_TEST_LEAST;
+    if (!clearly_helps(&strict, advice->before, &row->fix.variant))
+        add_note(row, NOTE_SEED, "Shown to help on this seed only.");
 }
 
 void note_removal(const struct advice *advice, struct row *row)
 {
     const struct trial_variant *after = &row->fix.variant;
-    if (row->is_cause && advice->trials.goal.limit.check && has_problem(after->scores))
+    if (row->is_cause && advice->trials.goal.measure.check && has_problem(after->scores))
         add_note(row, NOTE_REMAINS, "Still misses the limit.");
     note_figures(advice, row);
 }

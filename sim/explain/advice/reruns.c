@@ -1,12 +1,13 @@
 /* Prints the line of causes and the table of reruns, for a terminal, for a page, and as JSON. */
 #include <ctype.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "sim/base/object.h"
+#include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/trials/leave_out.h"
-#include "sim/scenario/epochs.h"
 #include "sim/scenario/file_edits.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/show/tally.h"
@@ -60,44 +61,57 @@ static const char *causes_text(const struct advice *advice)
                         : IF(advice->scenario.item_count, "The reruns show no single cause.");
 }
 
-/* Says what the cells hold, in fewer words if the usual ones exceed `room`. */
-static const char *cells_text(const struct advice *advice, size_t room)
+/* Says what the cells hold. The seeds are written as --seeds takes them. */
+static const char *cells_text(const struct advice *advice)
 {
-    uint32_t with = count_other_problems(advice->before);
-    const char *usual = str("this seed/median of %s", str_counted(with, "other seed"));
-    const char *shorter = str("this seed/median of %s", str_counted(with, "other"));
-    if (!with)
-        return "this seed";
-    return strlen(usual) > room && strlen(shorter) <= room ? shorter : usual;
+    uint64_t first = (advice->trials.seed + 1) & WHOLE_MAX, count = advice->before->tried - 1;
+    if (count < 2)
+        return str("this seed%s", IF(count, "/seed %" PRIu64, first));
+    return str("this seed/median of seeds %" PRIu64 "..%" PRIu64, first, first + count - 1);
 }
 
-/* Says how the other seeds were chosen, and whether the rows rest on few runs. */
+/* Says how many other seeds have the problem, and whether the rows rest on few runs. */
 static const char *seeds_text(const struct advice *advice)
 {
     uint32_t seeds = advice->before->tried - 1, with = count_other_problems(advice->before);
-    return SENTENCES(
-        IF(with < seeds, "%s of %s %s the problem.", str_count(with),
-           str_counted(seeds, "other seed"), with == 1 ? "has" : "have"),
-        IF(advice->trials.is_rare, "The rows rest on only %s.", str_counted(with + 1, "run")),
-        IF(advice->staging.sets.count, "The reruns end after %s.",
-           str_duration(advice->scenario.duration_ns)));
+    bool has_problem = !goal_is_harmless(&advice->trials.goal);
+    return SENTENCES(IF(has_problem && with < seeds, "%s of %s %s the problem.", str_count(with),
+                        str_counted(seeds, "other seed"), with == 1 ? "has" : "have"),
+                     IF(has_problem && advice->trials.is_rare, "The rows rest on only %s.",
+                        str_counted(with + 1, "run")),
+                     IF(advice->staging.sets.count, "The reruns end after %s.",
+                        str_duration(advice->scenario.duration_ns)));
+}
+
+/* Adds a remedy or a cost, unless an earlier row has it. */
+static void add_once(struct strs *sentences, struct strs *said, const char *sentence)
+{
+    size_t count = said->count;
+    strs_add_once(said, sentence);
+    if (said->count > count)
+        strs_add(sentences, sentence);
 }
 
 /* Returns what follows the row's own text: its remedy or its notes. */
-static const char *notes_text(const struct explain *explain, const struct row *row)
+static const char *notes_text(const struct explain *explain, const struct advice *advice,
+                              const struct row *row, struct strs *said)
 {
     bool brief = is_brief(explain);
     struct strs sentences = {0};
-    if (row->remedy && (row->is_cause || row->is_enough_alone))
-        strs_add(&sentences, str("Remedy: %s.", str_lower_initial(row->remedy)));
-    if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone)
+    /* "Without the partition" already says that the network needs fixing. */
+    if (row->remedy && (row->is_cause || row->is_enough_alone) &&
+        strcmp(row->remedy, "Fix the network") != 0)
+        add_once(&sentences, said, str("Remedy: %s.", str_lower_initial(row->remedy)));
+    if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone &&
+        !goal_is_harmless(&advice->trials.goal))
         strs_add(&sentences, "No clear cause.");
     if (!brief && row->kind == ROW_CHANGE && *fix_reason(&row->fix))
         strs_add(&sentences, str("%s.", fix_reason(&row->fix)));
     for (enum note_kind kind = 0; kind < NOTE_KIND_COUNT; kind++)
         for (const struct note *note = row->notes; note < row->notes + row->note_count; note++)
             if (note->kind == kind && !(brief && note->is_minor))
-                strs_add(&sentences, SENTENCES(note->text, brief ? NULL : note->detail));
+                add_once(&sentences, kind == NOTE_COST ? said : &(struct strs){0},
+                         SENTENCES(note->text, brief ? NULL : note->detail));
     return strs_join(sentences, " ");
 }
 
@@ -177,21 +191,21 @@ static const char *figure_text(const struct goal *goal, const struct score *scor
         return "no end";
     bool is_rule = figure == FIGURE_MEASURE && goal->harm == HARM_safety;
     const char *bound = IF(broke_safety_rule(score) && !is_rule, ">=");
-    if (figure == FIGURE_MEASURE && goal->gauge == GAUGE_LIMIT)
-        return reading_text(&goal->limit, &score->reading);
+    if (figure == FIGURE_MEASURE)
+        return str("%s%s", IF(!goal->measure.check, "%s", bound),
+                   reading_text(&goal->measure, &score->reading));
     return str("%s%s", bound,
-               figure_is_time(goal, figure) ? str_span(score->figures[figure])
-                                            : str_count(score->figures[figure]));
+               figure == FIGURE_WAIT ? str_span(score->figures[figure])
+                                     : str_count(score->figures[figure]));
 }
 
 /* Returns this seed's figure and the median, as in "54.4/54 s". */
 static const char *cell_text(const struct advice *advice, const struct row *row, enum figure figure)
 {
     const struct goal *goal = &advice->trials.goal;
-    const struct score *median =
-        median_run(&advice->trials, advice->before, &row->fix.variant, figure);
+    const struct score *median = median_run(goal, &row->fix.variant, figure);
     const char *here = figure_text(goal, row->fix.variant.scores, figure);
-    if (!median || !count_other_problems(advice->before))
+    if (!median)
         return here;
     const char *there = figure_text(goal, median, figure);
     const char *unit = strrchr(here, ' '), *other_unit = strrchr(there, ' ');
@@ -207,6 +221,7 @@ struct table {
     enum figure columns[COLUMN_COUNT];
     const char *titles[COLUMN_COUNT];
     size_t widths[COLUMN_COUNT]; /* of the cells */
+    const char **notes;          /* for each row */
 };
 
 static struct table table_of(const struct explain *explain, const struct advice *advice)
@@ -214,11 +229,15 @@ static struct table table_of(const struct explain *explain, const struct advice 
     static const char *const titles[COLUMN_COUNT] = {NULL, "longest wait", "failed", "lost"};
     const struct goal *goal = &advice->trials.goal;
     struct table table = {0};
+    struct strs said = {0};
     for (size_t i = 0; i < advice->rows.count; i++) {
         if (!advice->rows.items[i]->is_shown && is_brief(explain))
             continue;
         table.rows = (const struct row **)str_scope_grow((void *)table.rows, table.row_count,
                                                          sizeof(const struct row *));
+        table.notes = (const char **)str_scope_grow((void *)table.notes, table.row_count,
+                                                    sizeof(const char *));
+        table.notes[table.row_count] = notes_text(explain, advice, advice->rows.items[i], &said);
         table.rows[table.row_count++] = advice->rows.items[i];
     }
     for (enum figure figure = 0; figure < COLUMN_COUNT; figure++) {
@@ -227,8 +246,7 @@ static struct table table_of(const struct explain *explain, const struct advice 
         for (size_t i = 0; i < table.row_count; i++) {
             const char *cell = cell_text(advice, table.rows[i], figure);
             differs |= strcmp(cell, cell_text(advice, table.rows[i], FIGURE_MEASURE)) != 0;
-            const struct score *median =
-                median_run(&advice->trials, advice->before, &table.rows[i]->fix.variant, figure);
+            const struct score *median = median_run(goal, &table.rows[i]->fix.variant, figure);
             has_figure |= table.rows[i]->fix.variant.scores->figures[figure] ||
                           (median && median->figures[figure]);
             width = max_u64(width, text_width(cell));
@@ -239,9 +257,7 @@ static struct table table_of(const struct explain *explain, const struct advice 
         table.widths[table.column_count] = width;
         table.titles[table.column_count++] = titles[figure];
     }
-    table.titles[0] = goal_measure_name(goal);
-    if (goal->gauge != GAUGE_LIMIT) /* a metric keeps its name */
-        table.titles[0] = str("%s", translate_raft_terms(&advice->scenario, table.titles[0]).text);
+    table.titles[0] = measure_title(&goal->measure, &advice->scenario);
     return table;
 }
 
@@ -292,10 +308,11 @@ static void print_with_cells(struct doc *doc, const char *words, const char *cel
 }
 
 static void print_row(const struct explain *explain, const struct advice *advice,
-                      const struct table *table, const struct row *row)
+                      const struct table *table, size_t index)
 {
+    const struct row *row = table->rows[index];
     struct doc *doc = explain->page.doc;
-    const char *cells[COLUMN_COUNT], *notes = notes_text(explain, row);
+    const char *cells[COLUMN_COUNT], *notes = table->notes[index];
     /* The first row has the command, and the others the flags to add to it. */
     const char *flags =
         row->kind == ROW_AS_WRITTEN
@@ -322,20 +339,21 @@ static void print_table(const struct explain *explain, const struct advice *advi
     const char *titles = aligned_cells(table, table->titles);
     size_t page = min_u64(doc->columns, TABLE_WIDTH_MAX);
     size_t room = page - min_u64(page, strlen("RERUNS ()") + text_width(titles));
-    const char *cells = cells_text(advice, room);
+    const char *cells = cells_text(advice);
     doc_print(doc, "%s (%s)%s", doc_painted(doc, PAINT_TITLE, "RERUNS"), cells,
               IF(strlen(cells) > room, "\n"));
     print_with_cells(doc, "", titles);
     for (size_t i = 0; i < table->row_count; i++)
-        print_row(explain, advice, table, table->rows[i]);
+        print_row(explain, advice, table, i);
     DOC_SAY(doc, seeds_text(advice));
 }
 
 /* ---- a page, such as the playground's ---- */
 
 static cJSON *page_row(const struct explain *explain, const struct advice *advice,
-                       const struct table *table, const struct row *row)
+                       const struct table *table, size_t index)
 {
+    const struct row *row = table->rows[index];
     const struct strs sets = sets_of(advice, row);
     const struct settings settings = {(uint32_t)sets.count, sets.items};
     bool can_apply =
@@ -345,7 +363,7 @@ static cJSON *page_row(const struct explain *explain, const struct advice *advic
                        : settings_as_edits(explain->page.scenario->file, &settings);
     cJSON *cells = cJSON_CreateArray();
     ADD_ITEM(cells,
-             OBJECT(KEY("text", row->text), KEY("below", doc_json_words(notes_text(explain, row))),
+             OBJECT(KEY("text", row->text), KEY("below", doc_json_words(table->notes[index])),
                     KEY_IF(edits, "edits", edits)));
     for (size_t i = 0; i < table->column_count; i++)
         ADD_ITEM(cells, OBJECT(KEY("text", cell_text(advice, row, table->columns[i]))));
@@ -357,12 +375,12 @@ static void add_page_table(const struct explain *explain, const struct advice *a
 {
     struct doc *doc = explain->page.doc;
     cJSON *rows = cJSON_CreateArray(), *titles = cJSON_CreateArray();
-    ADD_ITEM(titles, OBJECT(KEY("text", cells_text(advice, SIZE_MAX))));
+    ADD_ITEM(titles, OBJECT(KEY("text", cells_text(advice))));
     for (size_t i = 0; i < table->column_count; i++)
         ADD_ITEM(titles, OBJECT(KEY("text", table->titles[i])));
     ADD_ITEM(rows, titles);
     for (size_t i = 0; i < table->row_count; i++)
-        ADD_ITEM(rows, page_row(explain, advice, table, table->rows[i]));
+        ADD_ITEM(rows, page_row(explain, advice, table, i));
     ADD_KEYS(doc_json_add_item(doc), KEY("rows", rows));
     DOC_SAY(doc, seeds_text(advice));
 }
@@ -393,10 +411,11 @@ static const char *const figure_keys[COLUMN_COUNT] = {"measure", "wait_ms", "fai
 static cJSON *tree_of_figure(const struct goal *goal, const struct score *score, enum figure figure)
 {
     const struct value *value = &score->reading.value;
-    if (figure == FIGURE_MEASURE && goal->gauge == GAUGE_LIMIT)
-        return value->known ? tree_of_number(value->number) : cJSON_CreateNull();
-    return figure_is_time(goal, figure) ? tree_of_ms(score->figures[figure])
-                                        : tree_of_count(score->figures[figure]);
+    if (figure == FIGURE_MEASURE)
+        return value->known || !goal->measure.check ? tree_of_number(value->number)
+                                                    : cJSON_CreateNull();
+    return figure == FIGURE_WAIT ? tree_of_ms(score->figures[figure])
+                                 : tree_of_count(score->figures[figure]);
 }
 
 /* Returns the row's figures on this seed, or else their medians. */
@@ -405,12 +424,11 @@ static cJSON *tree_of_figures(const struct advice *advice, const struct row *row
     const struct goal *goal = &advice->trials.goal;
     const struct score *here = row->fix.variant.scores;
     struct strs unended = {0};
-    if (medians && !median_run(&advice->trials, advice->before, &row->fix.variant, FIGURE_MEASURE))
+    if (medians && !median_run(goal, &row->fix.variant, FIGURE_MEASURE))
         return cJSON_CreateNull();
     cJSON *tree = cJSON_CreateObject();
     for (enum figure figure = 0; figure < COLUMN_COUNT; figure++) {
-        const struct score *score =
-            medians ? median_run(&advice->trials, advice->before, &row->fix.variant, figure) : here;
+        const struct score *score = medians ? median_run(goal, &row->fix.variant, figure) : here;
         ADD_KEYS(tree, KEY(figure_keys[figure], tree_of_figure(goal, score, figure)));
         if (is_unended(score, figure))
             strs_add(&unended, figure_keys[figure]);
@@ -451,9 +469,8 @@ static cJSON *tree_of_reruns(const struct explain *explain, const struct advice 
     cJSON *rows = cJSON_CreateArray();
     for (size_t i = 0; i < advice->rows.count; i++)
         ADD_ITEM(rows, tree_of_row(explain, advice, advice->rows.items[i]));
-    return OBJECT(KEY("measure", goal_measure_name(goal)),
-                  KEY("metric", goal->limit.check ? goal->limit.check->text : NULL),
-                  KEY("is_time", figure_is_time(goal, FIGURE_MEASURE)),
+    return OBJECT(KEY("measure", measure_title(&goal->measure, &advice->scenario)),
+                  KEY("metric", goal->measure.name), KEY("is_time", goal->measure.is_time),
                   KEY("seeds", advice->before->tried - 1),
                   KEY("seeds_with_problem", count_other_problems(advice->before)),
                   KEY("untried", advice->untried), KEY("rows", rows));

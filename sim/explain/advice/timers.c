@@ -310,7 +310,8 @@ void propose_timer_fixes(struct fixes *fixes)
     scale_timeouts(&fix_add(fixes, &shorter)->variant, fixes->scenario, 1, 2);
     /* Half is not enough for a time that is over twice its limit. */
     const struct goal *goal = fixes->goal;
-    if (goal->limit.is_time && (double)goal->size > 2 * goal->limit.bound->number * NS_PER_MS) {
+    if (goal->measure.check && goal->measure.is_time &&
+        (double)goal->size > 2 * goal->measure.bound->number * NS_PER_MS) {
         struct fix *quarter = fix_add(fixes, &shorter);
         quarter->does =
             "Shorten the election timeout: followers then detect a failed leader sooner";

@@ -27,17 +27,10 @@ bool faults_hit_alike(const struct trials *trials, const struct trial_variant *b
     /* A fault on a role may go to an added node, which no client needs. */
     if (b->node_count > a->node_count)
         differing |= a->seen.on_replica & b->seen.off_replica;
-    /* With a longer timeout, a fault may come when there is no leader for it to hit. */
+    /* With a longer timeout, a fault may come before the cluster serves, or find no target. */
     if (b->server_timeouts_ns > a->server_timeouts_ns)
         differing |= (b->early_faults & ~a->early_faults) | dodged_faults(a, b);
     return !(differing & ~trials->bystanders);
-}
-
-bool hits_same_role(const struct trials *trials, const struct trial_variant *variant,
-                    uint32_t trial)
-{
-    uint64_t differing = variant->scores[trial].seen.on_leader ^ variant->scores->seen.on_leader;
-    return !(differing & trials->role_fault);
 }
 
 /* Returns true if most of the requests that no longer fail are still waiting when the run ends. */
@@ -59,13 +52,13 @@ static bool are_comparable(const struct goal *goal, const struct score *a, const
     if (figure == FIGURE_FAILOVER)
         return a->figures[figure] && b->figures[figure];
     if (postpones_failures(a, b) &&
-        (figure == FIGURE_FAILED || (is_of_goal && !figure_is_time(goal, FIGURE_MEASURE))))
+        (figure == FIGURE_FAILED || (is_of_goal && !goal->measure.is_time)))
         return false;
     /* Requests fail for as long as a run waits for an outage to end. */
     if (figure == FIGURE_FAILED)
         return !is_unended(b, FIGURE_WAIT);
     /* A longer run dilutes a share, so its failed requests must fall too. */
-    return !(is_of_goal && goal->limit.is_share && b->duration_ns > a->duration_ns) ||
+    return !(is_of_goal && goal->measure.is_share && b->duration_ns > a->duration_ns) ||
            falls_by_a_tenth(a->figures[FIGURE_FAILED], b->figures[FIGURE_FAILED]) ||
            falls_by_a_tenth(a->figures[FIGURE_WAIT], b->figures[FIGURE_WAIT]);
 }
@@ -83,7 +76,7 @@ static struct paired pair_up(const struct trials *trials, const struct trial_var
     const struct goal *goal = &trials->goal;
     struct paired paired = {0};
     for (uint32_t i = 0; i < before->tried && i < after->tried; i++) {
-        if (!hits_same_role(trials, before, i) || !faults_hit_alike(trials, before, after, i) ||
+        if (!faults_hit_alike(trials, before, after, i) ||
             !are_comparable(goal, &before->scores[i], &after->scores[i], figure))
             continue;
         uint64_t was = amount_of(goal, &before->scores[i], figure);
@@ -115,7 +108,8 @@ bool clearly_cuts(const struct trials *trials, const struct trial_variant *befor
 bool cuts_problem(const struct trials *trials, const struct trial_variant *before,
                   const struct trial_variant *after)
 {
-    return clearly_cuts(trials, before, after, FIGURE_MEASURE) ||
+    return (!trials->goal.measure.is_masked &&
+            clearly_cuts(trials, before, after, FIGURE_MEASURE)) ||
            clearly_cuts(trials, before, after, FIGURE_PROBLEM);
 }
 
@@ -128,14 +122,20 @@ bool clearly_helps(const struct trials *trials, const struct trial_variant *befo
     return false;
 }
 
+bool is_first_gain_undisputed(const struct trials *trials, const struct trial_variant *before,
+                              const struct trial_variant *after)
+{
+    const struct paired paired = pair_up(trials, before, after, FIGURE_MEASURE);
+    return paired.wins_here && paired.wins > 3 * paired.losses;
+}
+
 bool helps_first_seed(const struct trials *trials, const struct trial_variant *before,
                       const struct trial_variant *after)
 {
     const struct goal *goal = &trials->goal;
-    const struct paired paired = pair_up(trials, before, after, FIGURE_MEASURE);
     return !goal_is_harmless(goal) &&
            !(dodged_faults(before->scores, after->scores) & ~trials->bystanders) &&
-           paired.wins_here && paired.wins > 3 * paired.losses &&
+           is_first_gain_undisputed(trials, before, after) &&
            2 * amount_of(goal, after->scores, FIGURE_MEASURE) <= goal->size;
 }
 
@@ -158,8 +158,8 @@ uint32_t count_other_problems(const struct trial_variant *variant)
     return count;
 }
 
-const struct score *median_run(const struct trials *trials, const struct trial_variant *baseline,
-                               const struct trial_variant *variant, enum figure figure)
+const struct score *median_run(const struct goal *goal, const struct trial_variant *variant,
+                               enum figure figure)
 {
     struct ranked_run {
         uint64_t amount; /* first, for compare_numbers */
@@ -167,12 +167,12 @@ const struct score *median_run(const struct trials *trials, const struct trial_v
     } runs[TRIALS_MAX];
     uint32_t count = 0;
     must(variant->tried <= TRIALS_MAX);
-    for (uint32_t i = 1; i < baseline->tried && i < variant->tried; i++) {
+    for (uint32_t i = 1; i < variant->tried; i++) {
         const struct score *score = &variant->scores[i];
-        if (score->decided && faults_hit_alike(trials, baseline, variant, i) &&
-            (has_problem(score) || has_problem(&baseline->scores[i])))
-            runs[count++] = (struct ranked_run){amount_of(&trials->goal, score, figure), score};
+        if (!score->decided)
+            return NULL;
+        runs[count++] = (struct ranked_run){amount_of(goal, score, figure), score};
     }
     stable_sort(runs, count, sizeof *runs, compare_numbers);
-    return count ? runs[count / 2].score : NULL;
+    return count ? runs[(count - 1) / 2].score : NULL;
 }

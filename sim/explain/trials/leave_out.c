@@ -25,10 +25,13 @@ struct strs variant_command_sets(const struct trial_variant *variant,
 {
     struct trial_variant whole = {0};
     struct scenario changed = {0};
+    uint64_t targetless = 0;
+    for (uint32_t i = 0; i < variant->tried; i++)
+        targetless |= variant->scores[i].targetless;
     variant_append_changes(&whole, variant);
     /* The variant may add entries, so the indexes refer to the changed scenario. */
-    if (variant->tried && variant->scores->targetless && apply_variant(variant, scenario, &changed))
-        add_optional_entries(&whole.sets, &changed, variant->scores->targetless);
+    if (targetless && apply_variant(variant, scenario, &changed))
+        add_optional_entries(&whole.sets, &changed, targetless);
     scenario_close(&changed);
     return whole.sets;
 }
