@@ -15,7 +15,8 @@ holds "repeated waits are measured by their total" reruns_have '.reruns.metric =
 holds "  which a longer session, with its higher limit for a harm, does not cut" reruns_have '[change("Lengthen the session")] == []'
 
 explain "$kafka"', "duration": "50s", "timeline": [{"at": "10s", "do": "stop", "node": "partition-leader:t/0", "for": "35s"},
- {"at": "20s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "10s"}]'
+ {"at": "20s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "10s"}]' \
+    --set 'cluster.nodes=["b1", "b2", "b3", "c1"]' --set 'cluster.controllers=["c1"]'
 holds "a fault without which clients wait as long is no cause" eval 'blamed "disk stall" && ! blamed shutdown'
 holds "  and a change that only renames the outage is no row" lacks "min.insync.replicas = 1"
 

@@ -182,3 +182,9 @@ expect "a green report" 0 "$program" report "$folder/consul.json" --runs 2 --out
 holds "  has the limit on its page" grep -q "Limit: 45.*s per failover" "$folder/report/index.html"
 expect "a run with an objective" 0 "$program" run -v "$folder/consul.json" --objective 'client.wait_ms<=5s'
 holds "  prints no other limit" lacks "Limit:"
+
+plan stalls '{"seed": 49, "duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "openshift"}, "zones": ["a", "b", "c"]},
+ "network": {"latency": "500us"}, "clients": [{"propose": {"every": "100ms"}}],
+ "timeline": [{"at": "13s", "do": "slow", "node": "leader", "add": "120ms", "for": "10s"}, {"at": "16.8s", "do": "crash", "node": "same-as:timeline[0]"}]}'
+expect "a leader that stalls twice and is then killed" 0 "$program" run "$folder/stalls.json"
+holds "  is named with its fault, and with a real length of the rerun" says_like "stalled for [0-9.]+ s by the slow.* after 60 s without the repair"
