@@ -94,10 +94,16 @@ static enum part infrastructure_affected_by(const struct fixes *fixes, const str
     return links >> action->cause & 1 ? LINKS : NO_PART;
 }
 
+bool has_obvious_remedy(const struct fixes *fixes, const struct item *entry)
+{
+    return infrastructure_affected_by(fixes, entry) == LINKS &&
+           !action_does(entry->action, EFFECT(BLOCKS_DIALS));
+}
+
 const char *fault_remedy(const struct fixes *fixes, const struct item *entry)
 {
     enum part part = infrastructure_affected_by(fixes, entry);
-    if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
+    if (part == LINKS && !has_obvious_remedy(fixes, entry))
         return "Fix the network, including firewalls and DNS";
     if (part == STATE_MACHINES && system_commands(system_of(fixes->scenario)).defragments)
         return "Keep the state machine from stalling, and defragment only followers that serve no "

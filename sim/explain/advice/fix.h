@@ -187,6 +187,8 @@ void propose_fault_removals(struct fixes *fixes);
 /* Returns what prevents the entry's fault, such as "Use faster, healthy disks", or NULL. Only
  * fixes->scenario and fixes->run are read. */
 const char *fault_remedy(const struct fixes *fixes, const struct item *entry);
+/* Returns true if that is only to fix the network. */
+bool has_obvious_remedy(const struct fixes *fixes, const struct item *entry);
 
 /* ---- the settings that the user wrote (written.c) ---- */
 

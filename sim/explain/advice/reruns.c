@@ -98,9 +98,7 @@ static const char *notes_text(const struct explain *explain, const struct advice
 {
     bool brief = is_brief(explain);
     struct strs sentences = {0};
-    /* "Without the partition" already says that the network needs fixing. */
-    if (row->remedy && (row->is_cause || row->is_enough_alone) &&
-        strcmp(row->remedy, "Fix the network") != 0)
+    if (row->remedy && (row->is_cause || row->is_enough_alone) && !row->is_remedy_obvious)
         add_once(&sentences, said, str("Remedy: %s.", str_lower_initial(row->remedy)));
     if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone &&
         !goal_is_harmless(&advice->trials.goal))

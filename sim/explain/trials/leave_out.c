@@ -1,7 +1,5 @@
 #include "sim/explain/trials/leave_out.h"
 
-#include "sim/explain/trials/missing_target.h"
-
 void variant_leave_out(struct trial_variant *variant, const struct scenario *scenario,
                        const struct item *entry)
 {
