@@ -110,7 +110,7 @@ struct cluster_spec {
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
     const char *settings_read;    /* the part of the summary about timers and other settings */
     const char *unknown_facts;    /* of a scenario that describes the cluster, or NULL */
-    const char *image;            /* its part about the servers' image; empty or NULL if none */
+    const char *image;            /* the summary's part about the image; may be empty or NULL */
     const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
     /* If a scenario describes the cluster, these give its names, network and disks, and the
      * settings of its servers and clients (described.h). Otherwise they are NULL. */
