@@ -99,3 +99,20 @@ holds "  without that advice" lacks "$keep"
 plan plain '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'
 check_exit_status "a gain in one of two scenarios passes" 0 test --skip standard-faults "$fast" "$folder/plain.json" --set $gain --summary "$folder/gain.md"
 holds "  and the summary's verdict has the advice" grep -q "PASS.*fast improved, so $keep" "$folder/gain.md"
+
+# ---- memory; the sanitizers keep what is freed ----
+
+if at_full_speed; then
+    mkdir "$folder/many"
+    plan many/0 '{"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}},
+        "network": {"latency": {"uniform": ["1ms", "5ms"]}}, "sweep": {"seeds": "1..2100"}}'
+    "$program" baseline save "$folder/many/0.json" >/dev/null
+    for copy in 1 2 3 4 5 6 7; do
+        cp "$folder/many/0.json" "$folder/many/$copy.json"
+        cp "$folder/many/0.baseline" "$folder/many/$copy.baseline"
+    done
+    holds "a suite frees the runs of each baseline that passed, and so needs 40 MB instead of 80" python3 -c '
+import resource, subprocess, sys
+subprocess.run(sys.argv[1:], stdout=subprocess.DEVNULL, check=True)
+assert resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss < 65000' "$program" test "$folder/many" --jobs 1
+fi

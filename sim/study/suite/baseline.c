@@ -95,18 +95,9 @@ static const char *describe_failure(const struct suite *suite, const struct suit
     return str_take(doc_text(&doc));
 }
 
-void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
+static void add_failure(const struct suite *suite, struct suite_case *one)
 {
-    struct baseline_check *check = &one->baseline;
-    if (!check->runs)
-        return;
-    baseline_check_retry_undecided(check);
-    suite_added_seeds_finish(suite, one);
-    one->is_compared = !baseline_is_outdated(check);
-    if (!one->is_compared)
-        add_refusal(one, SUITE_OUTDATED, baseline_outdated_text(check));
-    if (!one->is_compared || check->verdict == VERDICT_PASS)
-        return;
+    const struct baseline_check *check = &one->baseline;
     const struct judgement verdict = judge_change_from_baseline(check);
     struct subject subject = verdict.subject;
     if (subject.kind == SUBJECT_METRIC) /* its name must outlive the scope */
@@ -143,12 +134,12 @@ const char *suite_change_word(const struct suite_case *one)
                                : rating_name(is_open(check) ? RATING_UNSURE : check->change.rating);
 }
 
-const char *suite_describe_change(const struct suite_case *one)
+/* Returns "" if the runs are identical or unsafe. */
+static const char *describe_change(const struct baseline_check *check)
 {
-    const struct baseline_check *check = &one->baseline;
     const struct change_verdict *change = &check->change;
     const struct harm_comparison *harms = &change->harms;
-    if (!one->is_compared || is_identical(check) || change->rating == RATING_UNSAFE)
+    if (is_identical(check) || change->rating == RATING_UNSAFE)
         return "";
     if (is_open(check) && change_has_risk(change))
         return JOIN("; ", describe_untested_settings(&change->unexercised),
@@ -169,4 +160,29 @@ bool suite_case_improved(const struct suite_case *one)
     bool is_refuted = one->cluster_change && one->cluster_change->result == CLUSTER_WORSE;
     return one->is_compared && check->change.rating == RATING_BETTER && !is_identical(check) &&
            !is_open(check) && !is_refuted;
+}
+
+/* ---- the end of the check ---- */
+
+void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
+{
+    struct baseline_check *check = &one->baseline;
+    if (!check->runs)
+        return;
+    baseline_check_retry_undecided(check);
+    suite_added_seeds_finish(suite, one);
+    one->is_compared = !baseline_is_outdated(check);
+    if (one->is_compared) {
+        one->change_words = suite_keep(one, describe_change(check));
+        one->has_gain = baseline_has_gain_to_keep(check);
+    }
+    if (!one->is_compared) {
+        add_refusal(one, SUITE_OUTDATED, baseline_outdated_text(check));
+    } else if (check->verdict != VERDICT_PASS) {
+        add_failure(suite, one);
+        return; /* the page charts its runs */
+    }
+    /* Otherwise the suite would hold the results of every seed of every scenario until its end. */
+    runs_free(check->runs);
+    check->runs = NULL;
 }

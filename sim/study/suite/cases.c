@@ -179,6 +179,5 @@ bool suite_case_is_partly_checked(const struct suite_case *one)
 
 bool suite_case_has_gain_to_keep(const struct suite_case *one)
 {
-    return one->kind == SUITE_PASSED && one->is_compared &&
-           baseline_has_gain_to_keep(&one->baseline);
+    return one->kind == SUITE_PASSED && one->has_gain;
 }

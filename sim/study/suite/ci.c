@@ -42,7 +42,7 @@ static struct cell cell_of_case(const struct suite *suite, const struct suite_ca
                         suite_case_judgement(suite, one),
                         .title = suite_name(one),
                         .brief = one->refusal ? one->refusal
-                                 : improved   ? suite_describe_change(one)
+                                 : improved   ? one->change_words
                                               : suite_outcome_of(one).reason,
                         .changed = improved,
                         .kind = suite_outcome_name(one),

@@ -22,7 +22,7 @@ static struct findings case_findings(const struct suite_case *one)
     findings_add_caveat(&findings,
                         IF(suite_case_improved(one), "better than the %s: %s",
                            baseline_side_name(&one->baseline, one->baseline.before).label,
-                           suite_describe_change(one)));
+                           one->change_words));
     if (one->kind != SUITE_OVERTAKEN)
         findings_add_caveat(&findings, overtaken_fault_warning(&one->objectives));
     findings_add_caveat(&findings, clients_slow_request_text(&one->results, &one->objectives));

@@ -67,8 +67,6 @@ void suite_default_limits(const struct suite *suite, struct doc *doc);
 
 /* Returns one word for the change from the baseline, or "" if the two were not compared. */
 const char *suite_change_word(const struct suite_case *one);
-/* Says what changed. Returns "" if the runs are identical, unsafe or not compared. */
-const char *suite_describe_change(const struct suite_case *one);
 /* Returns true if the case is better than its baseline, and no worse under the standard faults. */
 bool suite_case_improved(const struct suite_case *one);
 
