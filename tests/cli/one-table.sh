@@ -56,3 +56,31 @@ printf '%s\n' process.roles=controller controller.quorum.voters=1@k1:9093,2@k2:9
 expect "a row is judged from its fault on" 0 \
     "$program" test --preset kraft --brokers 3 --settings "$folder/slow.properties" --only crash --runs 1 --format json
 holds "  whatever the first election took" json_has '.rows[0].verdict == "survived"'
+
+# ---- what the table and its delivery decide ----
+
+mkdir "$folder/ten" "$folder/bin"
+for i in {0..9}; do
+    plan ten/$i '{"duration": "3s", "cluster": {"nodes": 3}, "expect": {"leaders.count": "== 9"}}'
+done
+expect "ten scenarios fail" 1 "$program" test "$folder/ten" --summary "$folder/s.md"
+sed '/^<details>/,$d' "$folder/s.md" >"$folder/out"
+holds "  and the summary lists eight of them" test "$(grep -c '^| .* | FAIL | ' "$folder/out")" -eq 8
+tells "  and counts the others" "2 more rows are under Details"
+
+plan disk "$(jq '.disk.fsync = "150ms"' "$folder/one.json")"
+"$program" baseline save "$folder/disk.json" >"$folder/out"
+sed -i 's/150ms/1ms/' "$folder/disk.json"
+expect "a scenario improves" 0 "$program" baseline check "$folder"/{one,disk}.json --summary "$folder/s.md"
+holds "  and the summary has its row, although it passed" grep -q '^| .*disk.json | PASS | ' "$folder/s.md"
+
+PATH=/nowhere "$program" report "$folder/one.json" --runs 3 --objective data.lost==0 --out "$folder/tie" >"$folder/out" 2>&1
+holds "an objective that all runs meet alike names no worst run" grep -q "explains the longest outage" "$folder/tie/index.html"
+
+"$program" sweep "$folder/one.json" --runs 2 --color always --out "$folder/coloured.txt" >"$folder/out" 2>&1
+holds "--color always also applies to a file" grep -q $'^\033' "$folder/coloured.txt"
+
+printf '#!/bin/sh\nexit 3\n' >"$folder/bin/gnuplot"
+chmod +x "$folder/bin/gnuplot"
+expect "a comparison whose page cannot be drawn exits 74" 74 \
+    env PATH="$folder/bin" "$program" compare "$folder/one.json" --set network.loss=1% --runs 3 --out "$folder/undrawn"

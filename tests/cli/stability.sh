@@ -82,6 +82,11 @@ tells "  and says why" "does not record the stability of your code"
 cp "$folder/libold.so" "$folder/libnew.so"
 expect "  but passes the code that it was saved with" 0 test_own
 
+build_library new 's/(start.election_m.._ns)(,|\);)$/\1 * 3 \/ 4\2/'
+expect "timeouts that the code shortens by a quarter fail" 1 "$program" compare --preset etcd "${few[@]}" \
+    --backend "$folder/libold.so" --with-backend "$folder/libnew.so"
+tells "  because of the pause" "less stable" "longest pause"
+
 build_library new 's/wait_ns = node->start.heartbeat_ns;/wait_ns = node->start.heartbeat_ns * 9 \/ 10;/'
 expect "quicker heartbeats pass" 0 "$program" compare --preset etcd --only stability \
     --backend "$folder/libold.so" --with-backend "$folder/libnew.so"
@@ -124,3 +129,13 @@ echo '{"performance": {"raft_multiplier": 1}}' >"$folder/consul-1.json"
 expect "Consul's multiplier of 1 passes" 0 "$program" compare --preset consul --nodes 3 --only stability \
     --settings "$folder/consul-5.json" --settings "$folder/consul-1.json"
 holds "  with both pauses" says_like 'survives goes from 2\.[0-9]+ s to 4.. ms'
+
+echo 'election-timeout: 1000' >"$folder/slow.yaml"
+printf '%s\n' 'election-timeout: 100' 'heartbeat-interval: 20' >"$folder/fast.yaml"
+"$program" compare --preset etcd "${few[@]}" --settings "$folder/slow.yaml" --settings "$folder/fast.yaml" \
+    --accept-change timers --format json >"$folder/out"
+holds "shorter timeouts may split more votes" json_has '(.judgement.reason | contains("less stable") | not) and
+    (.stability | .a.first_term_share.value - .b.first_term_share.value > 0.15)'
+share=$(jq .stability.b.first_term_share.value "$folder/out")
+"$program" test --preset etcd --nodes 3 --only stability --runs 4 --settings "$folder/fast.yaml" --format json >"$folder/out"
+holds "further crashes have other seeds" json_has ".stability.first_term_share | .runs == 200 and .value != $share"
