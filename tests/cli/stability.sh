@@ -16,6 +16,7 @@ expect "two voters have no such figures" 0 "$program" test --preset etcd --nodes
 tells "  and the output says so" "not measured: the cluster has fewer than three voters"
 expect "--only can leave stability out" 0 "$program" test --preset etcd --only crash --runs 2 --format json
 holds "  and it is then not reported" json_has 'has("stability") | not'
+refused "stability alone needs more than one run" "needs at least 2 runs" test --preset etcd --only stability --quick
 
 # ---- the user's code ----
 

@@ -241,6 +241,10 @@ bool standard_faults_check_selection(const struct standard *standard, struct err
     paths_add(&names, STABILITY_NAME);
     bool known = selection_check(selection, &names, "fault", error);
     paths_close(&names);
+    if (known && !count_tested_faults(standard) && selection->only.count &&
+        standard->request.runs == 1 &&
+        !selection_why_skipped(selection, STABILITY_NAME, STABILITY_NAME))
+        return refuse(error, "--only " STABILITY_NAME " needs at least 2 runs, and no --quick");
     if (known && !count_tested_faults(standard))
         return refuse(error, "no fault is left to test (%s: %s)", wanted->fault.name,
                       wanted->cause);
