@@ -7,7 +7,7 @@ commands := run explain plot sweep test
 replaced := $(addprefix sim/,base/workers.c base/system.c backends/library.c backends/guard.c show/gnuplot/process.c)
 left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress stack_traces surroundings) \
             $(patsubst %,sim/%/%,diagnose search/explore study/matrix study/report study/tune) \
-            sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c
+            sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c sim/cli/compare_%
 sources  := $(filter-out $(replaced) $(left_out),$(sort $(shell find raft sim -name '*.c'))) sim/logs/stamp.c \
             $(commands:%=sim/cli/commands/%.c)
 borrowed := $(out)/cjson/cJSON.c $(wildcard $(out)/libyaml/src/*.c) \

@@ -538,8 +538,9 @@ static const char *name_other_system(const struct deployment *deployment,
                          ? rate_files_for_preset(deployment, preset->name, files)
                          : 0;
         if (fit > best)
-            remark = str("this looks like a file for %s; use the preset %s",
-                         row->title ? row->title : name, name);
+            remark =
+                str("this looks like a file for %s; %s", row->title ? row->title : name,
+                    TERMINAL_HINT_OR(str("use the preset %s", name), "choose it under System"));
         best = max_u64(best, fit);
     }
     return remark;

@@ -72,6 +72,13 @@ for (const keys of [{}, {until: 'failover'}, {duration: undefined, until: {recor
     assert.deepEqual([await picture(page).locator('#ring .down').count(), await picture(page).locator('#ring .leader').count()], [0, 1]);
   });
 
+playgroundTest('a double click crashes one leader', HEALTHY, async page => {
+  await picture(page).locator('#crash-leader').dblclick();
+  await picture(page).locator('#done').getByText('Added').waitFor();
+  await press(page, '#write');
+  assert.deepEqual(JSON.parse(await downloadScenario(page)).timeline.map(entry => entry.do), ['crash', 'propose']);
+});
+
 playgroundTest('without a quorum the button says why it cannot crash a leader, until a node is started', HEALTHY, async page => {
   for (let i = 0; i < 3; i++) assert.match(await press(page, '#crash-leader'), /^Added .*crash n\d/);
   assert.match(await press(page, '#crash-leader'), /^No leader is elected/);

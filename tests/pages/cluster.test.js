@@ -32,14 +32,15 @@ clusterTest('pasted settings give the native table, and stay out of links, stora
   writeFileSync(join(folder, 'settings'), settings);
   const command = await page.evaluate(() => navigator.clipboard.readText());
   const native = spawnSync('sh', ['-c', command.replace('raftsim', '"$RAFTSIM"')], {cwd: folder, encoding: 'utf8'}).stdout;
-  const [verdict, cluster, table, legend] = native.split('\n\n').map(squeeze);
+  const [verdict, facts, cluster, table, legend] = native.split('\n\n').map(squeeze);
   const shown = async selector => squeeze((await section.locator(selector).allInnerTexts()).join(' '));
   assert.equal(await shown('.banner, .findings'), verdict);
   // A terminal prints the title "new terms" on two lines.
   assert.equal(await shown('table'), table.replace('new max wait failed data terms', 'new terms max wait failed data'));
   assert.equal(await shown('.faults + .hint'), legend);
-  assert.equal(await shown('.cluster'),
-    cluster.replace('--client-timeout', 'Client deadline').replace('--client', 'Client routing').replace('--zones', 'Zones'));
+  const withoutBrackets = text => text.replace(/[()]/g, '');
+  assert.equal(withoutBrackets(await shown('.cluster')), withoutBrackets(`${facts.replace('fact value source ', '')} ${cluster}`)
+    .replace('--client-timeout', 'Client deadline').replace('--client', 'Client routing').replace('--zones', 'Zones'));
 
   await section.getByText('leader pauses').click();
   await waitForResult(page);
@@ -78,9 +79,9 @@ clusterTest('rows arrive before the verdict, and a stopped test has none', {view
 
 clusterTest('a refusal appears at its field and line, and markup stays text', {}, async (page, section) => {
   const refusalIn = (group, text) => section.locator(`${group} #cluster-refusal`).filter({hasText: text}).waitFor();
-  const line = 'election-timeout: "<img src=x>"';
+  const line = 'election-timeout: <img>';
   await drop(section, '<i>a.yaml', `name: a\n${line}\n`);
-  await refusalIn('.file', /^<i>a.yaml:2.*<img src=x>/);
+  await refusalIn('.file', /^<i>a.yaml:2.*<img>/);
   assert.equal(await section.locator('img, i').count(), 0);
   assert.equal(await field(page, 'Settings file').evaluate(box => box.value.slice(box.selectionStart, box.selectionEnd)), line);
 
@@ -98,6 +99,12 @@ clusterTest("each row's run has the row's verdict, and a phone shows every colum
   await waitForState(page, 'done');
   assert.deepEqual(await section.locator('thead th, .fault > *').evaluateAll(cells => cells
     .filter(cell => cell.getBoundingClientRect().right > innerWidth || cell.scrollWidth > cell.clientWidth).map(cell => cell.textContent)), []);
+  const titles = await section.locator('thead th:visible').evaluateAll(cells => cells.map(cell => {
+    const range = new Range();
+    range.selectNodeContents(cell);
+    return range.getBoundingClientRect().toJSON();
+  }));
+  assert.ok(titles.slice(1).every(({left}, i) => left - titles[i].right >= 6), JSON.stringify(titles));
   for (const row of await section.locator('.fault').all()) {
     const [title, verdict] = await row.locator('> *').allInnerTexts();
     await row.click();
@@ -109,10 +116,17 @@ clusterTest("each row's run has the row's verdict, and a phone shows every colum
 
 clusterTest("another system's file and a mistyped setting get no verdict", {}, async (page, section) => {
   for (const [settings, refusal] of [
-    ['process.roles=broker,controller\nnode.id=1\nlog.dirs=/data\n', /looks like a file for Kafka/],
+    ['process.roles=broker,controller\nnode.id=1\nlog.dirs=/data\n', /looks like a file for Kafka; choose it under System/],
     ['election-timout: 2500\n', /"election-timout"; did you mean "election-timeout"/]]) {
     await paste(page, settings);
     await section.locator('#cluster-refusal').filter({hasText: refusal}).waitFor();
     assert.match(await section.locator('.banner').innerText(), /^No verdict/);
   }
+});
+
+clusterTest('a file without the number of voters is undecided, and links to the field that settles it', {}, async (page, section) => {
+  await paste(page, 'election-timeout: 1700\n');
+  await waitForState(page, 'done');
+  assert.match(await section.locator('.banner').innerText(), /^UNDECIDED/);
+  assert.match(await section.locator('.cluster').innerText(), /voters\s+3\? \(unknown: add Voters\)/);
 });

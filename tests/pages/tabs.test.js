@@ -114,6 +114,8 @@ playgroundTest('a sweep is drawn over the previous one, and opens its worst seed
   await typeOver(page, '<= 1s', '<= 100ms');
   await waitForResult(page, 'sweep');
   assert.match(await text(page, '#sweep'), /^FAIL .*failed in all/);
+  const seeds = await page.locator('#worst button').allTextContents();
+  assert.deepEqual(seeds, [...new Set(seeds)]);
 });
 
 const MARKUP = '</script><img src=x onerror=alert(1)>';

@@ -93,11 +93,11 @@ test('one pasted file gives the cluster that it describes, or is refused with th
   const keeper = '<coordination_settings>\n<heart_beat_interval_ms>2&#53;0</heart_beat_interval_ms>\n</coordination_settings>\n';
   const members = '{_id: 0, host: "a"}, {_id: 1, host: "b"}, {_id: 2, host: "c", arbiterOnly: true}';
   for (const [preset, text, status, expected] of [
-    ['keeper', keeper, 0, 'heart_beat_interval_ms = 250'],
+    ['keeper', keeper, 6, 'heart_beat_interval_ms = 250'],
     ['keeper', keeper.replace('_ms>\n</', '>\n</'), 2, 'settings:2:34: invalid XML'],
     ['mongodb', `rs.initiate({_id: "rs", members: [${members}]})\n`, 1, 'arbiter'],
     ['nats', '{"name": "orders", "subjects": ["a"], "num_replicas": 2}\n', 1, 'stream orders'],
-    ['etcd-3.7', 'services:\n  a:\n    image: quay.io/coreos/etcd:v3.4.27\n    command: etcd\n', 0, 'etcd-3.4'],
+    ['etcd-3.7', 'services:\n  a:\n    image: quay.io/coreos/etcd:v3.4.27\n    command: etcd\n', 1, 'etcd-3.4 with 1 voter'],
     ['kraft-4.3', 'bootstrap.servers=a:9092\nacks=1\n', undefined, 'acks = 1'],
     ['consul', 'server = true\n<<<<<<< HEAD\nui = true\n=======\n>>>>>>> new\n', 2, 'conflict'],
     ['etcd-3.7', 'election-timout: 2500\n', 2, 'election-timeout'],

@@ -149,9 +149,10 @@ function showRefusal(refusal) {
 function connectToPlayground(scene) {
   $('judgement').after($('results'));
   const click = act => enqueueClick(scene, act).then(showRefusal);
-  $('crash-leader').onclick = () => click(() => actOnLeader(scene, 'crash'));
+  const oncePerDoubleClick = act => ({detail: clicks}) => clicks < 2 && click(act);
+  $('crash-leader').onclick = oncePerDoubleClick(() => actOnLeader(scene, 'crash'));
   $('write').onclick = () => click(() => actOnLeader(scene, 'propose'));
-  $('start').onclick = ({detail: clicks}) => clicks < 2 && click(() => startNode(scene)); // A double click starts one node.
+  $('start').onclick = oncePerDoubleClick(() => startNode(scene));
   addEventListener('pointerdown', ({pageX, pageY, target}) => {
     scene.pointer = [pageX, pageY];
     if (scene.picked && !target.closest('#whatif, #ring g, figure, button, input, select')) cancelWhatIf(scene);

@@ -1,7 +1,7 @@
 /* Connects the playground's parts. The editor owns the scenario, and each edit reruns the command of the open tab. */
 import {ClusterTest} from './cluster/view.js';
 import {$, element} from './dom.js';
-import {keepDrafts, takeDraft} from './draft.js';
+import {keepDrafts, takeDrafts} from './draft.js';
 import {Editor} from './editor.js';
 import {withChange, withValues} from './edits.js';
 import {Engine} from './engine.js';
@@ -59,7 +59,6 @@ class Playground {
     this.resetPicker = fillPicker(catalogue, text => this.#load({text}));
     this.clusterTest = new ClusterTest($('cluster-test'), {catalogue, engine: new Engine(module, WORKER_SOURCE),
       openRun: (text, {fromSettings, note}) => {
-        this.#goTo('simulation');
         this.#load({text, isPrivate: fromSettings});
         showMessage(note, ' ', element('button', {className: 'link', onclick: $('show-cluster-test').onclick}, 'Back to the table'));
         scrollTo(0, 0);
@@ -83,15 +82,20 @@ class Playground {
   /* ---- moving between views and scenarios ---- */
 
   async start() {
-    const {editor, clusterTest: {form}} = this, draft = takeDraft();
-    const {contents, remark} = draft ?? await this.#readAddress();
-    editor.reset(contents ?? {text: WELCOME});
-    if (draft) form.fields = draft.fields;
-    keepDrafts(() => ({contents: editor.contents, fields: form.fields}), isStored => form.hasTypedSettings || (!isStored && editor.steps > 0));
+    const {editor, navigation, clusterTest: {form}} = this, linked = await this.#readAddress();
+    const drafts = takeDrafts(), latest = drafts.at(-1), lastShown = latest?.kept.at(-1);
+    navigation.entries = drafts.flatMap(({entries}) => entries);
+    /* Entering the same address again makes a new entry. */
+    const remembered = navigation.remembered ?? (latest?.address === location.href && lastShown);
+    const {contents = {text: WELCOME}, remark} = remembered ? {contents: remembered} : linked;
+    editor.reset([...drafts.flatMap(({kept}) => kept), contents]);
+    if (latest) form.draft = latest.form;
+    keepDrafts(() => ({address: location.href, kept: editor.kept, entries: navigation.entries, form: form.draft}),
+      isStored => form.wouldLoseWork(isStored) || (!isStored && editor.steps > 0));
     this.resetPicker();
-    this.#showView(this.navigation.view);
+    this.#showView(navigation.view);
     this.#openTab('election');
-    showMessage(remark);
+    showMessage(remark, remark && ' ', !remembered && editor.steps && 'Undo brings back the scenario that you had open before.');
   }
 
   /* Returns the `contents` of the link in the address bar, if there is one, and perhaps a `remark` on it. */
@@ -109,7 +113,7 @@ class Playground {
   }
 
   #goTo(view) {
-    this.navigation.goTo(view);
+    if (view !== this.navigation.view) this.navigation.addEntry(view);
     this.#showView(view);
   }
 
@@ -127,6 +131,8 @@ class Playground {
   /* ---- changing the scenario ---- */
 
   #load(contents) {
+    if (contents.text !== this.editor.text || this.navigation.view !== 'simulation') this.navigation.addEntry('simulation');
+    this.#showView('simulation');
     this.editor.load(contents);
     this.#isNew = true;
     delete this.#sourceOf.election;
@@ -277,6 +283,7 @@ async function main() {
   const [module, catalogue] = await Promise.all([
     gunzipBase64($('wasm').textContent).then(async blob => WebAssembly.compile(await blob.arrayBuffer())),
     gunzipBase64($('catalogue').textContent).then(async blob => JSON.parse(await blob.text()))]);
+  $('licences').textContent = catalogue.licences;
   await new Playground(module, catalogue).start();
 }
 main().catch(error => showMessage(`raftsim cannot start in this browser: ${error.message}`));

@@ -15,7 +15,6 @@ const read = path => readFileSync(path, 'utf8');
 const gzipToBase64 = bytes => gzipSync(bytes, {level: 9}).toString('base64');
 /* zopfli writes gzip that is 4 % smaller than zlib's. */
 const zopfliToBase64 = path => execFileSync('zopfli', ['--i3', '-c', path], {maxBuffer: 1 << 26}).toString('base64');
-const escapeHtml = text => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 
 /* Bundles `entry` with esbuild. Returns the minified text and the names of the npm packages that it includes. */
 function bundle(entry, define = {}) {
@@ -65,9 +64,8 @@ const parts = {
   style: style.text,
   script: app.text,
   version: catalogue.version,
-  licences: escapeHtml(licences([...worker.packages, ...app.packages])),
   wasm: zopfliToBase64(`${wasmFolder}/raftsim.wasm`),
-  catalogue: gzipToBase64(JSON.stringify(catalogue)),
+  catalogue: gzipToBase64(JSON.stringify({...catalogue, licences: licences([...worker.packages, ...app.packages])})),
 };
 writeFileSync(`${pagePath}.part`, read('page.html').replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]));
 renameSync(`${pagePath}.part`, pagePath);

@@ -1,26 +1,27 @@
-/* Carries the user's work over a reload, in the tab's session storage. Text in the editor may be a settings file in the
- * wrong place, so a draft is stored only while the page is hidden or gone, and has no undo history. */
+/* Carries the user's work over a reload or a visit to another page, in the tab's session storage. Text in the editor may
+ * be a settings file in the wrong place, so a draft is stored only while the page is hidden or gone, and has no text
+ * that the user deleted. */
 
-const KEY = 'raftsim-draft';
+/* A tab's history may hold several loaded copies of the page, and one must not overwrite another's draft. */
+const PREFIX = 'raftsim-draft-', OWN_KEY = PREFIX + Date.now();
 
-const wasReloaded = () => performance.getEntriesByType('navigation')[0]?.type === 'reload';
-
-/* Removes the stored draft. Returns it if it was stored at the present address, or before a reload. A reload
- * keeps the old address if an edit's link arrives a moment too late. */
-export function takeDraft() {
+/* Removes the stored drafts, and returns them, the oldest first. */
+export function takeDrafts(prefix = PREFIX) {
   try {
-    const {address, draft} = JSON.parse(sessionStorage.getItem(KEY)) ?? {};
-    sessionStorage.removeItem(KEY);
-    return address === location.href || wasReloaded() ? draft : undefined;
+    return Object.keys(sessionStorage).filter(key => key.startsWith(prefix)).sort().map(key => {
+      const draft = JSON.parse(sessionStorage.getItem(key));
+      sessionStorage.removeItem(key);
+      return draft;
+    });
   } catch {
-    return undefined; // The browser may deny storage.
+    return []; // The browser may deny storage.
   }
 }
 
 /* Returns false if storage is denied or full. */
 function store(draft) {
   try {
-    sessionStorage.setItem(KEY, JSON.stringify({address: location.href, draft}));
+    sessionStorage.setItem(OWN_KEY, JSON.stringify(draft));
     return true;
   } catch {
     return false;
@@ -30,11 +31,13 @@ function store(draft) {
 /* Stores `draft()` whenever the page may be unloaded. The browser asks the user first if `wouldLoseWork(isStored)`. */
 export function keepDrafts(draft, wouldLoseWork) {
   /* A browser may discard a hidden page without another event. */
-  document.addEventListener('visibilitychange', () => document.hidden ? store(draft()) : takeDraft());
+  const storeIfHidden = () => document.hidden ? store(draft()) : takeDrafts(OWN_KEY);
+  storeIfHidden();
+  document.addEventListener('visibilitychange', storeIfHidden);
   addEventListener('pagehide', () => store(draft()));
   addEventListener('beforeunload', event => {
     const isStored = store(draft());
-    takeDraft(); // The user may stay.
+    storeIfHidden(); // The user may stay.
     if (wouldLoseWork(isStored)) event.preventDefault();
   });
 }

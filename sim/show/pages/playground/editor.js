@@ -10,6 +10,7 @@ import {basicSetup, EditorView} from 'codemirror';
 import {getLanguageService} from 'vscode-json-languageservice';
 import {TextDocument} from 'vscode-languageserver-textdocument';
 import {SCENARIO_FILE} from './command.js';
+import {valueAt} from './edits.js';
 
 const theme = [
   EditorView.theme({
@@ -73,8 +74,38 @@ const originSetBy = transaction => transaction.effects.findLast(effect => effect
 const origin = StateField.define({create: () => ({isPrivate: false}), update: (old, transaction) => originSetBy(transaction) ?? old});
 const undoableOrigin = invertedEffects.of(transaction => originSetBy(transaction) ? [setOrigin.of(transaction.startState.field(origin))] : []);
 
+function isEditOfWholeText(transaction) {
+  let isWhole = false;
+  transaction.changes.iterChangedRanges((from, to) => { isWhole ||= to - from === transaction.startState.doc.length; });
+  return isWhole && (transaction.isUserEvent('input') || transaction.isUserEvent('delete'));
+}
+
+/* Text that replaces all of a private scenario is not private, unless it is that scenario again, as after cut and paste. */
+function originOfPastedText() {
+  let privateName;
+  return EditorState.transactionExtender.of(transaction => {
+    if (!isEditOfWholeText(transaction)) return null;
+    const {startState, newDoc} = transaction, wasPrivate = startState.field(origin).isPrivate;
+    if (wasPrivate) privateName = valueAt(startState.doc.toString(), 'name');
+    const isPrivate = privateName !== undefined && valueAt(newDoc.toString(), 'name') === privateName;
+    return isPrivate === wasPrivate ? null : {effects: setOrigin.of({isPrivate})};
+  });
+}
+
+/* Returns the transaction that changes the text as one undo step, and scrolls to the first difference. */
+function changeTo(state, text, effects) {
+  const old = state.doc.toString();
+  let from = 0;
+  while (from < old.length && old[from] === text[from]) from++;
+  return state.update({changes: {from, to: old.length, insert: text.slice(from)}, annotations: isolateHistory.of('full'),
+    selection: {anchor: from}, scrollIntoView: true, effects});
+}
+
+const withoutRepeats = list => list.filter(({text}, index) => index === list.findLastIndex(one => one.text === text));
+
 export class Editor {
   #extensions;
+  #replaced = []; // the contents that another scenario has replaced, the oldest first
 
   /* Creates the editor, which calls `onChange(isOtherScenario)` after each edit. It lives in a shadow root, where
    * CodeMirror can add styles without a <style> element. The Content Security Policy would block such an element. */
@@ -83,7 +114,7 @@ export class Editor {
     this.#extensions = [
       basicSetup, json(), jsonLanguage.data.of({autocomplete: makeSchemaCompleter(schema)}), lintGutter(), theme,
       EditorView.lineWrapping, EditorView.contentAttributes.of({'aria-label': 'Scenario'}),
-      history({minDepth: Infinity}), undoableOrigin,
+      history({minDepth: Infinity}), undoableOrigin, originOfPastedText(),
       EditorView.updateListener.of(({docChanged, transactions}) => {
         const isOtherScenario = transactions.some(originSetBy);
         if (docChanged || isOtherScenario) onChange(isOtherScenario);
@@ -95,29 +126,30 @@ export class Editor {
   get text() { return this.view.state.doc.toString(); }
   /* True while the scenario comes from a user's settings file. Such a scenario never enters a URL. */
   get isPrivate() { return this.view.state.field(origin).isPrivate; }
-  /* Returns what `load` and `reset` take. */
+  /* Returns what `load` takes. */
   get contents() { return {text: this.text, isPrivate: this.isPrivate}; }
+  /* Returns what `reset` takes: all contents that the user has not edited away, the present ones last. */
+  get kept() { return withoutRepeats([...this.#replaced, this.contents]); }
   /* Returns the number of changes that can be undone. */
   get steps() { return undoDepth(this.view.state); }
   undo() { undo(this.view); }
 
-  /* Changes the text as one undo step, and scrolls to the first difference. */
-  change(text, effects = []) {
-    const old = this.text;
-    let from = 0;
-    while (from < old.length && old[from] === text[from]) from++;
-    this.view.dispatch({changes: {from, to: old.length, insert: text.slice(from)}, annotations: isolateHistory.of('full'),
-      selection: {anchor: from}, scrollIntoView: true, effects});
-  }
+  change(text, effects = []) { this.view.dispatch(changeTo(this.view.state, text, effects)); }
 
   /* Changes to another scenario, as one undo step. Does nothing if the editor holds that scenario already. */
   load({text, isPrivate = false}) {
-    if (text !== this.text || isPrivate !== this.isPrivate) this.change(text, setOrigin.of({isPrivate}));
+    if (text === this.text && isPrivate === this.isPrivate) return;
+    this.#replaced = this.kept;
+    this.change(text, setOrigin.of({isPrivate}));
   }
 
-  /* Replaces the text and forgets the undo history. This does not call `onChange`. */
-  reset({text, isPrivate = false}) {
-    this.view.setState(EditorState.create({doc: text, extensions: [this.#extensions, origin.init(() => ({isPrivate}))]}));
+  /* Shows the last contents of the list, and makes the others the undo history. This does not call `onChange`. */
+  reset(list) {
+    const all = withoutRepeats(list), [{text: doc, isPrivate = false}, ...later] = all;
+    let state = EditorState.create({doc, extensions: [this.#extensions, origin.init(() => ({isPrivate}))]});
+    for (const {text, isPrivate = false} of later) ({state} = changeTo(state, text, setOrigin.of({isPrivate})));
+    this.#replaced = all.slice(0, -1);
+    this.view.setState(state);
   }
 
   /* Marks raftsim's errors, or removes all marks if `stderr` is empty. Returns the errors. */

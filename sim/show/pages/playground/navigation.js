@@ -1,27 +1,34 @@
-/* Gives each view an entry in the browser's history, so that Back and Forward move within the page. An entry's state is
- * only {view, id}, because browsers write it to disk. The scenario that an entry showed is kept in memory. */
+/* Gives each view and each chosen scenario an entry in the browser's history, so that Back and Forward move within the
+ * page. An entry's state is only {view, id}, because browsers write it to disk. Its scenario is kept in memory. */
 
 export class Navigation {
   #left = new Map(); // from the id of an entry to the editor's contents when the user left that entry
   #id;
 
   /* `onArrive(view, contents)` is called after Back, Forward or a link to this page. `contents` is undefined if the
-   * entry was not visited since the page was loaded. */
+   * entry's scenario is not known. */
   constructor(editor, onArrive) {
     this.editor = editor;
     this.#adoptEntry();
     addEventListener('popstate', () => {
       this.#left.set(this.#id, editor.contents);
       this.#adoptEntry();
-      onArrive(this.view, this.#left.get(this.#id));
+      onArrive(this.view, this.remembered);
     });
   }
 
   get view() { return history.state.view; }
+  get remembered() { return this.#left.get(this.#id); }
 
-  /* Starts a new entry, unless the view is open already. */
-  goTo(view) {
-    if (view === this.view) return;
+  /* Lists [id, contents] for a draft. It leaves out texts that the user has edited since, as a draft must. */
+  get entries() {
+    const {contents, kept} = this.editor;
+    return [...this.#left, [this.#id, contents]].filter(([, {text}]) => kept.some(one => one.text === text));
+  }
+
+  set entries(entries) { this.#left = new Map(entries); }
+
+  addEntry(view) {
     this.#left.set(this.#id, this.editor.contents);
     history.pushState({view, id: this.#id = Math.random()}, '');
   }

@@ -12,6 +12,11 @@ const PASTED_NAME = 'settings';
 
 const linkButton = (label, onclick) => element('button', {type: 'button', className: 'link', onclick}, label);
 
+/* True if the settings were written or changed in the form, so that the user has no other copy. */
+const hasTypedSettings = ({text, loaded}) => Boolean(text.trim()) && text !== loaded;
+/* True if `fields` lack or change a value that the user gave in `earlier`. */
+const losesFields = (earlier, fields) => DETAILS.some(({label}) => earlier[label] && earlier[label] !== fields[label]);
+
 function decode(bytes) {
   const byteOrderMarks = {'255,254': 'utf-16le', '254,255': 'utf-16be'};
   return new TextDecoder(byteOrderMarks[new Uint8Array(bytes.slice(0, 2))]).decode(bytes);
@@ -36,7 +41,8 @@ export class ClusterForm {
   #text = element('textarea', {rows: 9, wrap: 'off',
     placeholder: 'Paste or drop your configuration,\nmanifest, Helm values or Compose file.\n\nLeave it empty to test the defaults.'});
   #loaded = ''; // the settings as they were last pasted or read
-  #restore = element('span'); // offers to bring back what a file or the example replaced
+  #replaced = []; // what a file or the example replaced, the oldest first: the browser cannot undo a value that a script has set
+  #restore = element('span', {hidden: true}, ', or ', linkButton('restore what was here', () => this.#restoreLatest()));
   #name = element('input', {...PRIVATE, placeholder: PASTED_NAME, maxLength: 100});
   #help = element('p', {className: 'hint'});
   #refusal = element('p', {id: 'cluster-refusal', role: 'alert'});
@@ -85,8 +91,18 @@ export class ClusterForm {
     this.#showFieldsOfSystem();
   }
 
-  /* True if the settings were written or changed here, so that the user has no other copy. */
-  get hasTypedSettings() { return Boolean(this.#text.value.trim()) && this.#text.value !== this.#loaded; }
+  /* A draft has no settings file. */
+  get draft() { return {fields: this.fields, hadFile: Boolean(this.#text.value.trim())}; }
+
+  set draft({fields, hadFile}) {
+    this.fields = fields;
+    if (hadFile) this.#showRefusal(['Your settings file was not stored, because it may hold secrets. Paste or choose it again.'], this.#text);
+  }
+
+  wouldLoseWork(isDraftStored) {
+    return [this.#contents, ...this.#replaced].some(contents =>
+      hasTypedSettings(contents) || losesFields(contents.fields, isDraftStored ? this.fields : {}));
+  }
 
   set running(running) { this.#stop.hidden = !running; }
 
@@ -108,14 +124,18 @@ export class ClusterForm {
   refuse(message, field, line) {
     this.clearRefusal();
     const input = this.#inputs.get(field);
-    this.#refusal.replaceChildren(...message);
-    (input?.closest('.group') ?? this.element).append(this.#refusal);
+    this.#showRefusal(message, input);
     if (input) {
       input.ariaInvalid = true;
       this.focus(field);
     }
     if (line) this.#selectLine(line);
     this.#refusal.scrollIntoView({block: 'nearest'});
+  }
+
+  #showRefusal(message, input) {
+    this.#refusal.replaceChildren(...message);
+    (input?.closest('.group') ?? this.element).append(this.#refusal);
   }
 
   clearRefusal() {
@@ -156,10 +176,10 @@ export class ClusterForm {
   }
 
   #load(name, text, fields = this.fields) {
-    const before = this.#contents, hadWork = before.text.trim() || DETAILS.some(({label}) => before.fields[label] && !fields[label]);
+    const before = this.#contents;
     this.#contents = {name, text, fields};
     this.#loaded = this.#text.value;
-    if (hadWork && before.text !== this.#loaded) this.#offerUndo(before);
+    if ((before.text.trim() && before.text !== this.#loaded) || losesFields(before.fields, fields)) this.#replaced.push(before);
     this.#changed();
     this.onTest();
   }
@@ -173,18 +193,17 @@ export class ClusterForm {
     this.fields = fields;
   }
 
-  /* The browser cannot undo a value that a script has set. Earlier offers return after this one is taken. */
-  #offerUndo(contents) {
-    const earlier = [...this.#restore.childNodes];
-    this.#restore.replaceChildren(', or ', linkButton('restore what was here', () => {
-      this.#restore.replaceChildren(...earlier);
-      this.#contents = contents;
-      this.#changed();
-    }));
+  /* What the user has typed in the meantime is offered last. */
+  #restoreLatest() {
+    const before = this.#contents;
+    this.#contents = this.#replaced.pop();
+    if (hasTypedSettings(before) || losesFields(before.fields, this.fields)) this.#replaced.unshift(before);
+    this.#changed();
   }
 
   #changed() {
     if (!this.#text.value) this.#name.value = '';
+    this.#restore.hidden = !this.#replaced.length;
     this.clearRefusal();
     this.#showFieldsOfSystem();
     this.onChange();

@@ -4,6 +4,10 @@ import {element} from '../dom.js';
 const part = (className, ...children) => element('div', {className}, ...children);
 const tableOf = page => page[0].items[0].rows.map(cells => cells.map(({text}) => text));
 
+/* Turns each row of a table of facts, values and sources into a labelled paragraph. */
+const paragraphsOf = item => item.rows?.slice(1).map(([fact, value, source]) =>
+  ({label: fact.text, text: `${value.text} (${source.text})`})) ?? item;
+
 function commandBox(command, fileName) {
   const code = element('code', {translate: false}, command);
   const copy = element('button', {ariaLive: 'polite', onclick: async () => {
@@ -74,7 +78,7 @@ export class ClusterResults {
 
   /* `warnings` is the text on stderr. */
   end({judgement, light, page}, warnings) {
-    const [findings, legend, cluster] = page.map(({items}) => items);
+    const [findings, legend, cluster] = page.map(({items}) => items.flatMap(paragraphsOf));
     if (warnings) findings.push({text: warnings, paint: 'warn'});
     const list = (kind, paragraphs) => part(kind, ...paragraphs.map(({label, text, paint = ''}) =>
       element('p', {className: paint}, ...label ? [element('b', {}, label), ' '] : [], element('span', {}, ...this.render(text)))));

@@ -32,8 +32,9 @@ class SweepTab extends Tab {
   contents(sweep, file) {
     const {curves, worst} = JSON.parse(file), [summary, ...sections] = sectionsOf(sweep);
     const harms = sweep.harms.map(({seed, title, runs}) => ({seed, why: `${title} (${runs} of ${sweep.runs} runs)`}));
-    const seeds = [...worst, ...harms].map(({seed, why}) =>
-      labelled(element('button', {onclick: () => this.edit([[['seed'], seed]])}, `Show seed ${seed}`), why));
+    const reasons = [...worst, ...harms], seeds = [...new Set(reasons.map(({seed}) => seed))].map(seed =>
+      labelled(element('button', {onclick: () => this.edit([[['seed'], seed]])}, `Show seed ${seed}`),
+        reasons.filter(one => one.seed === seed).map(({why}) => why).join('; ')));
     this.#chart.add(curves);
     return [summary, this.#chart.root, element('div', {id: 'worst'}, ...seeds), ...sections];
   }
