@@ -266,6 +266,29 @@ const char *brokers_summary(const struct logged_brokers *brokers)
                    : "";
 }
 
+static bool is_in_handover(const struct logged_brokers *brokers, uint64_t member)
+{
+    bool found = false;
+    for (size_t i = 0; i < brokers->handover_count; i++) {
+        const struct handover *handover = &brokers->handovers[i];
+        found |= member_of_broker(handover->broker) == member;
+        for (size_t k = 0; k < handover->successor_count; k++)
+            found |= member_of_broker(handover->successors[k].broker) == member;
+    }
+    return found;
+}
+
+const char *describe_broker_names(const struct logged_brokers *brokers)
+{
+    struct strs names = {0};
+    for (size_t i = 0; brokers && i < brokers->incident->logs->member_count; i++) {
+        const struct member *member = &brokers->incident->logs->members[i];
+        strs_add(&names, IF(*member->name && is_in_handover(brokers, member->id),
+                            "broker %" PRIu64 " is %s", member->id - 1, member->name));
+    }
+    return IF(names.count, "%s.", str_capital(strs_and(names)));
+}
+
 /* ---- the sections of the text output ---- */
 
 static const char *broker_ids(const struct kafka_brokers *brokers)
@@ -314,6 +337,7 @@ static void print_partition_advice(struct doc *doc, const struct logged_brokers 
                     logs_show_partition_leaders(brokers) ? "these partitions' other replicas"
                                                          : "the brokers"),
                 .label = "  next", .indent = TEXT_COLUMN);
+    DOC_SAY(doc, IF(doc->format == DOC_HTML, "To check their present state:"));
     DOC_COMMAND(doc,
                 str("kafka-topics.sh --bootstrap-server HOST:PORT --describe --%s-partitions",
                     leaderless ? "unavailable" : "under-replicated"),
@@ -325,8 +349,7 @@ static void print_partition_advice(struct doc *doc, const struct logged_brokers 
 static void print_unhealthy_partitions(struct doc *doc, const struct logged_brokers *brokers,
                                        bool verbose)
 {
-    static const char *const labels[] = {"  no leader", "  under min ISR", "  out of sync",
-                                         "  unknown"};
+    static const char *const labels[] = {"no leader", "under min ISR", "out of sync", "unknown"};
     if (count_existing_partitions(brokers) &&
         count_existing_partitions(brokers) == brokers->healths[HEALTH_HEALTHY])
         return;
@@ -336,8 +359,10 @@ static void print_unhealthy_partitions(struct doc *doc, const struct logged_brok
         size_t shown = min_u64(brokers->healths[health], verbose ? PARTITIONS_SHOWN : 1);
         for (size_t i = 0; i < shown; i++) {
             partition = next_partition_with_health(brokers, health, partition);
-            DOC_SAY(doc, describe_partition_state(brokers->incident->logs, partition),
-                    .label = i ? "" : labels[health], .indent = TEXT_COLUMN);
+            DOC_SAY(doc,
+                    JOIN(": ", doc->format == DOC_HTML ? str_capital(labels[health]) : "",
+                         describe_partition_state(brokers->incident->logs, partition)),
+                    .label = IF(!i, "  %s", labels[health]), .indent = TEXT_COLUMN);
         }
         size_t more = brokers->healths[health] - shown;
         DOC_SAY(doc, IF(more, ".. %s more; --format json lists them all", str_count(more)),
@@ -395,7 +420,7 @@ void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers
         is_needed |= verbose || brokers->handovers[i].unclean ||
                      brokers->handovers[i].cause == HANDOVER_DISK ||
                      has_unknown_cause(&brokers->handovers[i]);
-    if (is_needed)
+    if (is_needed && doc->format != DOC_HTML) /* a page's timeline has them */
         print_broker_events(doc, brokers);
 }
 

@@ -20,7 +20,9 @@ const char *brokers_summary(const struct logged_brokers *brokers);
  * is true. */
 const char *describe_lost_partitions(const struct logs *logs, const struct handover *handover,
                                      bool dated);
-/* Prints the sections PARTITIONS and BROKERS of the text output, if there is anything to say. */
+/* Returns a sentence that matches the brokers' ids with the names of their lanes in a picture. */
+const char *describe_broker_names(const struct logged_brokers *brokers);
+/* Prints the sections PARTITIONS and BROKERS, if there is anything to say. */
 void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers, bool verbose);
 /* Returns the arrays "partitions" and "handovers" (brokers losing their partitions). */
 cJSON *brokers_to_json(const struct logged_brokers *brokers);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/diagnose/broker_words.h"
 #include "sim/diagnose/dates.h"
 #include "sim/diagnose/parts.h"
 
@@ -385,6 +386,7 @@ char *end_state_html(const struct incident *incident)
         doc_print(&html, "<h2>Evidence</h2>\n%s", text_of(&evidence.text));
     doc_close(&evidence);
     print_recovery_list(&html, incident);
+    print_broker_sections(&html, incident->brokers, false);
     doc_print(&html, "</section>\n");
     return doc_take(&html);
 }

@@ -712,7 +712,7 @@ bool write_diagnosis_html(const struct incident *incident, const char *command, 
              KEY("campaigns", campaigns_to_json(&drawing)),
              KEY("outages", outages_to_json(&drawing)));
     const char *description = SENTENCES(
-        describe_analysed_logs(incident, true),
+        describe_analysed_logs(incident, true), describe_broker_names(incident->brokers),
         IF(has_coarse_timestamps(logs), "Some timestamps have only whole seconds, so those events "
                                         "are shown in order but at approximate times."));
     char *steps = end_state_html(incident), *sections = warnings_html(incident);

@@ -61,7 +61,10 @@ void lines_print(const struct page *page, struct lines lines)
 cJSON *lines_to_json(struct lines lines)
 {
     cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < lines.count; i++)
-        ADD_ITEM(list, OBJECT(KEY("what", lines.items[i].label), KEY("text", lines.items[i].text)));
+    for (uint32_t i = 0; i < lines.count; i++) {
+        const struct labelled_line *line = &lines.items[i];
+        ADD_ITEM(list, OBJECT(KEY("what", line->label), KEY("text", line->text),
+                              KEY_IF(line->left_out.count, "rows", lines_to_json(line->left_out))));
+    }
     return list;
 }

@@ -152,18 +152,21 @@ static void choose_rows(struct row *rows, size_t count)
         rows[i].shown |= (!i || rows[i - 1].shown) && (i + 1 == count || rows[i + 1].shown);
 }
 
-static void add_gap(struct lines *lines, size_t left_out)
+static void add_gap(struct lines *lines, struct lines left_out)
 {
-    if (left_out)
-        lines_add(lines, "..", str("%s are left out.", str_counted(left_out, "row")))->at_ns =
-            NONE_NS;
+    if (!left_out.count)
+        return;
+    struct labelled_line *gap =
+        lines_add(lines, "..", str("%s are left out.", str_counted(left_out.count, "row")));
+    gap->at_ns = NONE_NS;
+    gap->left_out = left_out;
 }
 
 struct lines timeline_rows(struct timeline *timeline)
 {
-    struct lines lines = {0};
+    struct lines lines = {0}, left_out = {0};
     struct row *rows = NULL;
-    size_t count = 0, left_out = 0;
+    size_t count = 0;
     stable_sort(timeline->events, timeline->count, sizeof *timeline->events, compare_events);
     fold_repetitions(timeline);
     for (size_t i = 0; i < timeline->count; i++) {
@@ -183,11 +186,11 @@ struct lines timeline_rows(struct timeline *timeline)
     choose_rows(rows, count);
     for (size_t i = 0; i < count; i++) {
         if (!rows[i].shown) {
-            left_out++;
+            lines_add(&left_out, str_at(rows[i].at_ns), rows[i].text);
             continue;
         }
         add_gap(&lines, left_out);
-        left_out = 0;
+        left_out = (struct lines){0};
         lines_add(&lines, str_at(rows[i].at_ns), rows[i].text)->at_ns = rows[i].at_ns;
     }
     add_gap(&lines, left_out);

@@ -80,6 +80,10 @@ struct focus_limit limit_of_focus(const struct run *run, const struct focus *foc
         const struct subject objective = subject_of_objective(run, &answers.items[i]);
         limit = limit_of_check(&objective, focus);
     }
+    for (uint32_t i = 0; focus->passed && !limit.words && i < run->finding_count; i++) {
+        const struct subject check = subject_of_check(run, &run->findings[i]);
+        limit = limit_of_check(&check, focus);
+    }
     return limit.words || !is_judged_as_failover(run, focus) ? limit
                                                              : limit_of_failover(run, focus);
 }

@@ -7,6 +7,7 @@
 #include "sim/base/object.h"
 #include "sim/show/comment.h"
 #include "sim/show/fault_words.h"
+#include "sim/show/meaning.h"
 #include "sim/show/settings_words.h"
 #include "sim/show/setup.h"
 
@@ -144,6 +145,9 @@ static struct rows list_rows(const struct head *head, size_t shown, enum doc_for
     struct rows rows = {0};
     const char *rest = head->judgement.reason + shown;
     ADD_ROW(&rows, "also", rest + strspn(rest, ";: "));
+    const struct expectation *check = head->judgement.subject.check;
+    if (format == DOC_HTML && check && check->bound_count && *check_meaning(check))
+        ADD_ROW(&rows, "metric", str("%s: %s", check->metric, check_meaning(check)));
     add_what_ran(head, format, &rows);
     if (head->faults_of)
         ADD_ROW(&rows, "faults", planned_faults_text(head->faults_of));

@@ -139,3 +139,29 @@ test('a page shows what clients saw, saves it as CSV, and shows a clicked moment
   assert.deepEqual(page.wrong, []);
   assert.ok(await (await open(plot('split-vote'))).locator('#clients').isHidden());
 });
+
+test("a page from Kafka's logs has a short headline that is not green, names the brokers' lanes, and lists the partitions", async () => {
+  const path = join(folder, 'kafka.html');
+  execFileSync('tar', ['-xf', 'tests/logs/kafka.tar.xz', '-C', folder, '--wildcards', '*history/kafka-partitions-1/*'], {cwd: top});
+  spawnSync(RAFTSIM, ['diagnose', join(folder, 'history/kafka-partitions-1'), '--page', path]);
+  const page = await open(pathToFileURL(path).href);
+  assert.equal(await text(page, '#verdict.plain'), 'At the end, 6 of 6 partitions have an out-of-sync replica.');
+  assert.match(await text(page, '#judged'), /Broker 1 is still fenced/);
+  assert.match(await text(page, '#description'), /broker 1 is n1/i);
+  assert.match(await text(page, '#steps'), /PARTITIONS at the end\s+Out of sync: t0-0/);
+});
+
+test('rows that a timeline leaves out can be shown', async () => {
+  const page = await open(plot('incidents/i10-election-churn')), rows = page.locator('#story li'), before = await rows.count();
+  const gap = rows.getByText('rows are left out').first(), count = parseInt(await gap.innerText());
+  await gap.click();
+  assert.equal(await rows.count(), before - 1 + count);
+  assert.match(await rows.nth(before - 2 + count).innerText(), /^[\d.]+ s/);
+});
+
+test("a page explains its verdict's metric, and names no entry of a scenario that the reader cannot see", async () => {
+  const page = await open(plot('leader-crash', '--set', 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}]',
+    '--set', 'expect={"failover_ms": "<= 1ms"}'));
+  assert.match(await text(page, '#head'), /failover_ms: longest outage of any leader/);
+  assert.doesNotMatch(await text(page, '#story'), /timeline\[/);
+});

@@ -230,7 +230,7 @@ static const struct row times[] = {
     {"a baseline does not record them", SAME, {{ALL, .b.failed_terms = 3}}, .sides.saved = true},
     {"5 points more elections take two terms", SAME, {{8, .b.terms = 2}}, .sides.seeds = 160},
     {"over 5 points", WORSE, {{9, .b.terms = 2}}, .sides.seeds = 160,
-     .says = "an election takes more than one term in 9 of 160 episodes (0 under A)"},
+     .says = "an election takes more than one term in 9 of 160 elections (0 under A)"},
 };
 
 /* 100 ms are 1 % of the run. */

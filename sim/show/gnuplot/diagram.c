@@ -114,7 +114,8 @@ void diagram_mark(struct diagram *diagram, const double point[2], enum colour co
 {
     struct series *series = diagram_add(diagram, SERIES_MARK, colour, words);
     series->at = point[0];
-    series_add_row(series, point, 2);
+    if (!isnan(point[1]))
+        series_add_row(series, point, 2);
     /* Keep the marks in order from left to right, as their labels are laid out. */
     for (size_t i = diagram->count - 1; i-- > 0;) {
         const struct series other = diagram->series[i];

@@ -91,7 +91,7 @@ void series_add_label(struct series *series, const double place[2], const char *
 /* Adds a tick that has a name instead of its number. The name is copied. */
 void axis_add_named_tick(struct axis *axis, double at, const char *name);
 /* Marks a point with a vertical line and a label such as "p50 1.09 s". The label goes above the
- * plot area, where it covers no data. The x axis must have a range. */
+ * plot area, where it covers no data. The x axis must have a range. A y of NAN gets no dot. */
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
                   const char *words);
 

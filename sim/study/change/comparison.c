@@ -282,7 +282,7 @@ void compare_rates(struct comparison *c)
     for (int i = 0; i < RATES; i++) {
         struct rate *rate = &c->rates[i];
         rate->name = names[i];
-        rate->of = i == RATE_TERMS ? "episodes" : "runs";
+        rate->of = i == RATE_TERMS ? "elections" : "runs";
         rate->sure = sign_test(rate, has_other_seeds(c) ? rarity_of(c).tail
                                                         : tail_at_look(TAIL_99, c->runs->look));
     }

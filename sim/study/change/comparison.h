@@ -78,7 +78,7 @@ enum phase most_moved_phase(const struct movers *movers);
 
 /* How often something was so, under each. */
 struct rate {
-    const char *name, *of; /* "took more than one term", "episodes" */
+    const char *name, *of; /* "took more than one term", "elections" */
     struct run_hits sides[2];
     uint64_t only[2];   /* seeds in which it was so more often under that side */
     enum rating sure;   /* by the sign test of these, at 99 % */

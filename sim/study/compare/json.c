@@ -69,9 +69,9 @@ static cJSON *tree_of_rates(const struct comparison *c)
         if ((i == RATE_DISRUPTED && c->until_failover) ||
             (i >= RATE_SPURIOUS && !rate->sides[0].count))
             continue;
-        cJSON *one =
-            OBJECT(KEY("of", rate->of), KEY("a", tree_of_hits(rate, 0)),
-                   KEY("b", tree_of_hits(rate, 1)), KEY("worth_99", rating_name(rate->sure)));
+        cJSON *one = OBJECT(KEY("of", rate == &c->rates[RATE_TERMS] ? "episodes" : "runs"),
+                            KEY("a", tree_of_hits(rate, 0)), KEY("b", tree_of_hits(rate, 1)),
+                            KEY("worth_99", rating_name(rate->sure)));
         ADD_KEYS(object, KEY(keys[i], one));
     }
     return object;

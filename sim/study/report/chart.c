@@ -164,7 +164,7 @@ static struct latency latency_of_main_cause(const struct study *study)
 struct latency chart_latency(const struct study *study)
 {
     struct latency latency = {
-        .title = "Failover time", .metric = "failover_ms", .name = "each run's longest"};
+        .title = "Failover time", .metric = "failover_ms", .name = "longest failover per run"};
     size_t runs = (size_t)study->sweep->results.run_failover.count;
     if (study->sweep->results.topics)
         latency.title = str("Failover time of partitions or the %s", chart_raft_leader_name(study));

@@ -33,6 +33,8 @@ bool site_write(struct site *site, site_filler *fill, const void *of)
 void site_add_chart(struct site *site, struct diagram *diagram, const char *name,
                     const char *caption)
 {
+    /* A chart's file may be shown without its page. */
+    text_add(&diagram->note, "%ssimulated", IF(diagram->note.count, "; "));
     if (diagram->count && is_open(site))
         site->drawn = max_u64(site->drawn, diagram_draw(diagram, site->folder, name, &site->error));
     if (diagram->count && caption)

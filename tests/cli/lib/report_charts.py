@@ -45,7 +45,7 @@ def sum_over_runs(metric):
 def main_curve_statistics():
     """Returns the name of the report's main curve, and its timing statistics from the JSON."""
     lost_leader = results.get("partitions", results)["failover"]["causes"]
-    name, metric = ("each run's longest", metrics["failover_ms"]) if lost_leader else ("cold start", metrics["startup.total_ms"])
+    name, metric = ("longest failover per run", metrics["failover_ms"]) if lost_leader else ("cold start", metrics["startup.total_ms"])
     return name, {"count": sweep["runs"], "not_ended": sweep["runs"] - metric["count"], "p50_ms": metric["p50"],
                   "p99_ms": metric["p99"] if sweep["runs"] >= 100 else None, "longest_ms": metric["max"]}
 

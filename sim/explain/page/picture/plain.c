@@ -1,10 +1,8 @@
 /* Builds the parts of a run's page that a reader needs who has not seen the scenario. */
-#include <string.h>
-
 #include "sim/explain/page/picture/parts.h"
-#include "sim/observe/measure/metric.h"
 #include "sim/scenario/system_title.h"
 #include "sim/show/fault_words.h"
+#include "sim/show/meaning.h"
 #include "sim/show/names.h"
 #include "sim/show/objectives.h"
 #include "sim/show/terminal/page.h"
@@ -15,23 +13,6 @@ static const char *simulated_system(const struct scenario *scenario)
         if (scenario->nodes[id].backend.context)
             return "a cluster that runs a Raft library's own code";
     return system_title(scenario->preset);
-}
-
-static const char *check_meaning(const struct expectation *check)
-{
-    if (expectation_is_strict(check))
-        return "no unexpected harm, such as a long outage or lost data";
-    if (strcmp(check->text, "safety") == 0)
-        return "the safety rules, such as one leader per term and no loss of a committed entry";
-    if (strcmp(check->text, "liveness") == 0)
-        return "a leader is elected whenever a healthy majority is connected";
-    struct metric_ref ref;
-    struct suggestion nearest = {0};
-    if (!check->metric || !metric_resolve(check->metric, &ref, &nearest))
-        return "";
-    if (ref.startup) /* the help describes a failover */
-        return "measured on the first election";
-    return str("%.*s", (int)strcspn(ref.metric->help, ";"), ref.metric->help);
 }
 
 static cJSON *check_json(const struct expectation_result *result)

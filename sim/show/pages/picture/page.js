@@ -102,6 +102,11 @@ function showFurtherOutage(scene, shown) {
 function fillTimeline(scene, list, rows) {
   fillExplanationList(list, rows);
   list.classList.toggle('of-logs', origin !== null);
+  rows.forEach(({text, rows: leftOut}, i) => leftOut && list.children[i].lastChild.replaceChildren(
+    element('button', text, {className: 'link', title: 'Show them', onclick: () => {
+      fillTimeline(scene, list, rows.flatMap((row, k) => k === i ? leftOut : row));
+      list.children[i].querySelector('button')?.focus({preventScroll: true});
+    }})));
   for (const label of list.querySelectorAll('b')) {
     const time = parseTime(label.textContent);
     if (time !== null) label.replaceChildren(element('button', label.textContent, {className: 'link', onclick: () => showRowTime(scene, time)}));
@@ -495,11 +500,12 @@ function showLinkedResult(facts) {
 
 function showVerdictAndResults({facts}) {
   if (facts.linkedFrom) showLinkBack(facts.linkedFrom);
-  $('verdict').textContent = facts.verdict;
-  /* `light` is the verdict's colour. A run reconstructed from a real cluster's logs has only `passed`. */
-  $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red');
+  /* Real logs have a summary for a verdict, and no `light`: their `passed` means conclusive, not healthy. */
+  const [verdict, ...summary] = facts.verdict.split(/(?<=\.) /);
+  $('verdict').textContent = verdict;
+  $('verdict').className = facts.light ?? (facts.passed ? 'plain' : 'red');
   $('simulated').textContent = facts.simulated ?? '';
-  $('judged').textContent = withoutLineNumbers(plainVerdict(facts.judged));
+  $('judged').textContent = withoutLineNumbers(plainVerdict(facts.judged)) || summary.join(' ');
   if (facts.linkedResult) showLinkedResult(facts);
   $('notes').textContent = (facts.notes ?? []).map(note => `Note: ${note.text}`).join(' ');
   $('notes').hidden = !facts.notes?.length;

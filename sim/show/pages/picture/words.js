@@ -39,7 +39,8 @@ const plainVerdict = words => words
   .replace(/, (Raft is )?live(?=,)/, (_, raft) => `, a ${raft ? 'Raft ' : ''}leader was elected whenever possible`);
 
 /* Removes references to the scenario file, which only the playground shows. */
-const withoutLineNumbers = words => inPlayground || origin !== null ? words : words.replace(/ \(lines? \d[\d, and]*\)/g, '');
+const withoutLineNumbers = words => inPlayground || origin !== null ? words :
+  words.replace(/ \((?:lines? \d[\d, and]*|(?:(?:timeline|chaos)\[\d+\][, and]*)+)\)/g, '');
 
 /* Real logs may show a campaign and its result, but not its votes. */
 const areVotesUnknown = ({votes, needs, won}) => origin !== null && (!votes.length || (won && votes.length < needs));
