@@ -175,6 +175,10 @@ build_library buggy 's/^    propose\(node, command\);/& reset_timer(node);/'
 test_buggy "  also while commands postpone its heartbeats" 1 leader-loses-quorum --runs 2
 build_library buggy 's/wake\(node->sim, node->now_ns \+ wait_ns/& * (node->state.term > 9 \&\& !node->state.leader ? 16 : 1)/'
 test_buggy "failed elections must not delay the one that can succeed" 1 quorum-returns --runs 6
+build_library buggy 's/node->now_ns >= node->elected_ns \+ limit_ns/node->now_ns >= limit_ns/'
+test_buggy "a new leader must wait for its first replies" 4 slow-round-trips --runs 2
+build_library buggy 's/\(VOTER \| OUTGOING_VOTER\) && id/VOTER \&\& id/'
+test_buggy "a candidate must ask the outgoing voters too" 1 leader-crashes-in-a-joint-change --runs 2
 build_library buggy "$keeps_newer_log"
 test_buggy "a log of a newer term must give way to a snapshot" 3 snapshot-of-an-older-term --runs 4
 tells "  or data is lost" 'data was lost'

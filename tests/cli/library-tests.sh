@@ -19,9 +19,9 @@ build_library plain 's/1 << RAFTSIM_(READ|SNAPSHOTS)/0/'
 plain=$folder/libplain.so
 expect "so does a library without reads and snapshots" 0 "$program" test library --quick --backend "$plain" \
     --junit "$folder/junit.xml"
-tells "  and the summary says so" 'PASS your library passed every scenario that it supports' '19 passed, 0 failed'
+tells "  and the summary says so" 'PASS your library passed every scenario that it supports' '21 passed, 0 failed'
 holds "  without a list of skipped scenarios or a row of failures" lacks -E 'reads-in-a-storm|WARN'
-holds "  what it cannot run is counted" said '^19 passed, 0 failed, 15 skipped$'
+holds "  what it cannot run is counted" said '^21 passed, 0 failed, 15 skipped$'
 holds "  also for JUnit" grep -q 'skipped="15"' "$folder/junit.xml"
 tells "  and so is an option that it ignores" 'These options were not tested, because the library ignores them: step_down_on_removal, max_entries.'
 holds "  within 80 columns" fits
