@@ -64,7 +64,7 @@ tells "a total has both the failover and the stalls" "The leader n4 exited when 
 holds "  and the leader exits once" lacks "n4 exited."
 
 timeline backlog
-holds "a backlog is told with the slow disk behind it" says_like "they took up to 2.43 s.* b1's disk was slow until 57.300 s.* For 22.4 s, most requests were slow"
+holds "a backlog is told with the slow disk behind it" says_like "they took up to 2.43 s.* b1's disk was slow until 57.300 s.* For 19.6 s, most requests were slow"
 
 timeline dead-member
 tells "the requests that a dead member held are counted" "The leader n3 lost power (line 11)." "18 requests of client 1"

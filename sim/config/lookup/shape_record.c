@@ -376,7 +376,7 @@ struct cluster_shape *shape_without_new_dangers(const cJSON *record,
             shape->dangers[i] = (struct danger_state){.danger = danger};
     }
     /* An older baseline may have had the same hazards. Only those that a row rates as unsafe count
-     * as new; their ID, which includes no value, is that of their family. */
+     * as new; they have their family's ID, which includes no value. */
     for (uint32_t i = 0; record && !first_row(record, "subjects") && i < shape->guard_count; i++)
         if (shape->guards[i].strength < 0 && shape->guards[i].id == shape->guards[i].family)
             shape->guards[i].strength = 0;

@@ -8,7 +8,7 @@
 #include "sim/config/syntax/outline.h"
 
 /* Returns a copy, in the current string scope, in which each comment is replaced by blanks. Lines
- * and offsets stay the same. `name` is that of the file or key, or NULL. */
+ * and offsets stay the same. `name` names the file or key, or is NULL. */
 const char *without_comments(const char *name, const char *text);
 /* Likewise, but the outline owns the copy. */
 struct excerpt excerpt_without_comments(struct outline *outline, const char *name,

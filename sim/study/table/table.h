@@ -70,7 +70,7 @@ void table_add_doubt(struct study_table *table, const char *name, const char *re
 /* Returns the first cell with the most serious grade, preferring one with a warning. Returns NULL
  * if there are no cells. */
 const struct cell *table_deciding_cell(const struct study_table *table);
-/* Returns the exit status, which is that of the deciding cell. */
+/* Returns the exit status of the deciding cell. */
 int table_status(const struct study_table *table);
 
 /* Writes one case per cell. `screen` is what the terminal shows. Frees table->junit. */
