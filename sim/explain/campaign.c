@@ -3,7 +3,6 @@
 
 #include "sim/explain/campaign.h"
 #include "sim/explain/connections.h"
-#include "sim/scenario/epochs.h"
 
 /* ---- what became of each vote ---- */
 

@@ -5,7 +5,6 @@
 #include "sim/explain/cause.h"
 #include "sim/explain/end_state.h"
 #include "sim/explain/explain.h"
-#include "sim/explain/partitions.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/run.h"

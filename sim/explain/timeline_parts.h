@@ -10,7 +10,7 @@
 #define NO_TIMELINE_PARTITION UINT32_MAX
 
 struct timeline_event {
-    uint64_t at_ns;
+    uint64_t at_ns;   /* first, for compare_numbers */
     const char *text; /* the last full stop may be missing; NULL once the event has been folded */
     /* A clause without figures, such as "n1 stalled". Events with the same clause are folded. If it
      * is NULL, only equal texts are folded. */

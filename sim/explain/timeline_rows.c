@@ -6,7 +6,6 @@
 #include "sim/base/quantity.h"
 #include "sim/explain/timeline.h"
 #include "sim/explain/timeline_parts.h"
-#include "sim/show/json/tree.h"
 
 enum {
     BRIEF_ROWS = 10,
@@ -39,12 +38,6 @@ void timeline_require(struct timeline *timeline, uint64_t at_ns, const char *tex
 {
     timeline_add_event(timeline,
                        (struct timeline_event){.at_ns = at_ns, .text = text, .essential = true});
-}
-
-static int compare_events(const void *a, const void *b)
-{
-    return compare_numbers(&((const struct timeline_event *)a)->at_ns,
-                           &((const struct timeline_event *)b)->at_ns);
 }
 
 /* ---- folding ---- */
@@ -167,7 +160,7 @@ struct lines timeline_rows(struct timeline *timeline)
     struct lines lines = {0}, left_out = {0};
     struct row *rows = NULL;
     size_t count = 0;
-    stable_sort(timeline->events, timeline->count, sizeof *timeline->events, compare_events);
+    stable_sort(timeline->events, timeline->count, sizeof *timeline->events, compare_numbers);
     fold_repetitions(timeline);
     for (size_t i = 0; i < timeline->count; i++) {
         const struct timeline_event *event = &timeline->events[i];

@@ -7,7 +7,6 @@
 
 #include "sim/cluster/sets.h"
 #include "sim/observe/measure/outage.h"
-#include "sim/observe/run/expectation.h"
 #include "sim/scenario/edits.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/study/needless/fault_effect.h"
@@ -285,13 +284,6 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
     return true;
 }
 
-/* Halving a timeout may be the same as going back to its default. Two procedures differ even if
- * they use the same command. */
-static bool give_same_real_settings(const struct fix *a, const struct fix *b)
-{
-    return a->is_setting && b->is_setting && *a->own && strcmp(a->own, b->own) == 0;
-}
-
 /* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
  * the scenario, and it differs from the `kept` fixes. If so, also fills in the fix's flags
  * and real settings. */
@@ -311,8 +303,9 @@ static bool check_and_fill_in_fix(const struct fixes *fixes, const struct fixes 
         ok = changed.clients[i].listens || !fixes->scenario->clients[i].listens;
     if (ok)
         fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
-    for (size_t i = 0; ok && i < kept->count; i++)
-        ok = !give_same_real_settings(&kept->items[i], fix);
+    /* Halving a timeout may be the same setting as going back to its default. */
+    for (size_t i = 0; ok && fix->is_setting && *fix->own && i < kept->count; i++)
+        ok = !kept->items[i].is_setting || strcmp(kept->items[i].own, fix->own) != 0;
     scenario_close(&changed);
     return ok;
 }

@@ -16,12 +16,7 @@
 /* Returns all --set values of the row's command. */
 static struct strs sets_of(const struct advice *advice, const struct row *row)
 {
-    struct trial_variant all = {0};
-    const struct trial_variant own = {
-        .sets = variant_command_sets(&row->fix.variant, &advice->scenario)};
-    variant_append_changes(&all, &advice->staging);
-    variant_append_changes(&all, &own);
-    return all.sets;
+    return variant_command_sets(advice->staging.sets, &row->fix.variant, &advice->scenario);
 }
 
 static const char *command_text(const struct explain *explain, struct strs sets)
@@ -86,10 +81,9 @@ static const char *seeds_text(const struct advice *advice)
 /* Adds a remedy or a cost, unless an earlier row has it. */
 static void add_once(struct strs *sentences, struct strs *said, const char *sentence)
 {
-    size_t count = said->count;
-    strs_add_once(said, sentence);
-    if (said->count > count)
+    if (!strs_contain(*said, sentence))
         strs_add(sentences, sentence);
+    strs_add(said, sentence);
 }
 
 /* Returns what follows the row's own text: its remedy or its notes. */
@@ -135,17 +129,14 @@ static void add_gaps(const struct explain *explain, const struct advice *advice,
                      struct lines *lines)
 {
     const char *preset = advice->scenario.preset;
-    struct strs unhelpful = {0};
     if (advice->rows.items[advice->rows.count - 1]->kind != ROW_CHANGE && !advice->untried)
         lines_add(lines, "none",
                   SENTENCES("No change that raftsim tried clearly helps.",
                             IF(!system_has_settings(preset),
                                "%s has no configurable Raft settings.", preset)));
-    for (size_t i = 0; i < advice->unhelpful.count && !is_brief(explain); i++)
-        strs_add(&unhelpful, str_lower_initial(advice->unhelpful.items[i]));
-    if (unhelpful.count)
+    if (advice->unhelpful.count && !is_brief(explain))
         lines_add(lines, "no help",
-                  str("Tried without a clear gain: %s.", strs_join(unhelpful, "; ")));
+                  str("Tried without a clear gain: %s.", strs_join(advice->unhelpful, "; ")));
     if (advice->untried) {
         lines_add(lines, "not tried",
                   str("raftsim skipped %s because the run is long.",
@@ -187,14 +178,11 @@ static const char *figure_text(const struct goal *goal, const struct score *scor
     /* The length of a wait that never ends would only say how long the run waited. */
     if (is_unended(score, figure))
         return "no end";
-    bool is_rule = figure == FIGURE_MEASURE && goal->harm == HARM_safety;
-    const char *bound = IF(broke_safety_rule(score) && !is_rule, ">=");
-    if (figure == FIGURE_MEASURE)
-        return str("%s%s", IF(!goal->measure.check, "%s", bound),
-                   reading_text(&goal->measure, &score->reading));
-    return str("%s%s", bound,
-               figure == FIGURE_WAIT ? str_span(score->figures[figure])
-                                     : str_count(score->figures[figure]));
+    bool is_exact = figure == FIGURE_MEASURE && (goal->harm == HARM_safety || goal->measure.check);
+    return str("%s%s", IF(broke_safety_rule(score) && !is_exact, ">="),
+               figure == FIGURE_MEASURE ? reading_text(&goal->measure, &score->reading)
+               : figure == FIGURE_WAIT  ? str_span(score->figures[figure])
+                                        : str_count(score->figures[figure]));
 }
 
 /* Returns this seed's figure and the median, as in "54.4/54 s". */
@@ -214,12 +202,14 @@ static const char *cell_text(const struct advice *advice, const struct row *row,
 
 /* The printed rows and columns. A column is left out if it is all zero, or repeats the first. */
 struct table {
-    const struct row **rows;
+    struct table_row {
+        const struct row *row;
+        const char *notes;
+    } * rows;
     size_t row_count, column_count;
     enum figure columns[COLUMN_COUNT];
     const char *titles[COLUMN_COUNT];
     size_t widths[COLUMN_COUNT]; /* of the cells */
-    const char **notes;          /* for each row */
 };
 
 static struct table table_of(const struct explain *explain, const struct advice *advice)
@@ -229,24 +219,23 @@ static struct table table_of(const struct explain *explain, const struct advice 
     struct table table = {0};
     struct strs said = {0};
     for (size_t i = 0; i < advice->rows.count; i++) {
-        if (!advice->rows.items[i]->is_shown && is_brief(explain))
+        const struct row *row = advice->rows.items[i];
+        if (!row->is_shown && is_brief(explain))
             continue;
-        table.rows = (const struct row **)str_scope_grow((void *)table.rows, table.row_count,
-                                                         sizeof(const struct row *));
-        table.notes = (const char **)str_scope_grow((void *)table.notes, table.row_count,
-                                                    sizeof(const char *));
-        table.notes[table.row_count] = notes_text(explain, advice, advice->rows.items[i], &said);
-        table.rows[table.row_count++] = advice->rows.items[i];
+        table.rows = str_scope_grow(table.rows, table.row_count, sizeof *table.rows);
+        table.rows[table.row_count++] =
+            (struct table_row){row, notes_text(explain, advice, row, &said)};
     }
     for (enum figure figure = 0; figure < COLUMN_COUNT; figure++) {
         bool differs = false, has_figure = false;
         size_t width = 0;
         for (size_t i = 0; i < table.row_count; i++) {
-            const char *cell = cell_text(advice, table.rows[i], figure);
-            differs |= strcmp(cell, cell_text(advice, table.rows[i], FIGURE_MEASURE)) != 0;
-            const struct score *median = median_run(goal, &table.rows[i]->fix.variant, figure);
-            has_figure |= table.rows[i]->fix.variant.scores->figures[figure] ||
-                          (median && median->figures[figure]);
+            const struct row *row = table.rows[i].row;
+            const char *cell = cell_text(advice, row, figure);
+            differs |= strcmp(cell, cell_text(advice, row, FIGURE_MEASURE)) != 0;
+            const struct score *median = median_run(goal, &row->fix.variant, figure);
+            has_figure |=
+                row->fix.variant.scores->figures[figure] || (median && median->figures[figure]);
             width = max_u64(width, text_width(cell));
         }
         if (figure != FIGURE_MEASURE && !(differs && has_figure))
@@ -308,14 +297,14 @@ static void print_with_cells(struct doc *doc, const char *words, const char *cel
 static void print_row(const struct explain *explain, const struct advice *advice,
                       const struct table *table, size_t index)
 {
-    const struct row *row = table->rows[index];
+    const struct row *row = table->rows[index].row;
     struct doc *doc = explain->page.doc;
-    const char *cells[COLUMN_COUNT], *notes = table->notes[index];
+    const char *cells[COLUMN_COUNT], *notes = table->rows[index].notes;
     /* The first row has the command, and the others the flags to add to it. */
-    const char *flags =
-        row->kind == ROW_AS_WRITTEN
-            ? command_text(explain, sets_of(advice, row))
-            : set_flags_text(variant_command_sets(&row->fix.variant, &advice->scenario));
+    const char *flags = row->kind == ROW_AS_WRITTEN
+                            ? command_text(explain, sets_of(advice, row))
+                            : set_flags_text(variant_command_sets(
+                                  (struct strs){0}, &row->fix.variant, &advice->scenario));
     for (size_t i = 0; i < table->column_count; i++)
         cells[i] = cell_text(advice, row, table->columns[i]);
     doc_print(doc, "- ");
@@ -351,7 +340,7 @@ static void print_table(const struct explain *explain, const struct advice *advi
 static cJSON *page_row(const struct explain *explain, const struct advice *advice,
                        const struct table *table, size_t index)
 {
-    const struct row *row = table->rows[index];
+    const struct row *row = table->rows[index].row;
     const struct strs sets = sets_of(advice, row);
     const struct settings settings = {(uint32_t)sets.count, sets.items};
     bool can_apply =
@@ -361,7 +350,7 @@ static cJSON *page_row(const struct explain *explain, const struct advice *advic
                        : settings_as_edits(explain->page.scenario->file, &settings);
     cJSON *cells = cJSON_CreateArray();
     ADD_ITEM(cells,
-             OBJECT(KEY("text", row->text), KEY("below", doc_json_words(table->notes[index])),
+             OBJECT(KEY("text", row->text), KEY("below", doc_json_words(table->rows[index].notes)),
                     KEY_IF(edits, "edits", edits)));
     for (size_t i = 0; i < table->column_count; i++)
         ADD_ITEM(cells, OBJECT(KEY("text", cell_text(advice, row, table->columns[i]))));

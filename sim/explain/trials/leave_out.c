@@ -18,10 +18,10 @@ static void add_optional_entries(struct strs *sets, const struct scenario *scena
             strs_add(sets, str("timeline[%u].optional=true", i));
 }
 
-struct strs variant_command_sets(const struct trial_variant *variant,
+struct strs variant_command_sets(struct strs first, const struct trial_variant *variant,
                                  const struct scenario *scenario)
 {
-    struct trial_variant whole = {0};
+    struct trial_variant whole = {.sets = strs_of(first.items, first.count)};
     struct scenario changed = {0};
     uint64_t targetless = 0;
     for (uint32_t i = 0; i < variant->tried; i++)

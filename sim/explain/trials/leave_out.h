@@ -9,9 +9,9 @@
  * random choices. */
 void variant_leave_out(struct trial_variant *variant, const struct scenario *scenario,
                        const struct item *entry);
-/* Returns the --set values that repeat the variant's trials: its own, and "optional" for each
- * entry that found no target on some seed. */
-struct strs variant_command_sets(const struct trial_variant *variant,
+/* Returns `first`, and then the --set values that repeat the variant's trials: its own, and
+ * "optional" for each entry that found no target on some seed. */
+struct strs variant_command_sets(struct strs first, const struct trial_variant *variant,
                                  const struct scenario *scenario);
 /* Returns the --set values that let this seed's run go on past entries that find no target. Returns
  * none if no fault precedes the first such entry, because the scenario then tests nothing. */

@@ -9,7 +9,6 @@
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/run.h"
 #include "sim/observe/run/verdict.h"
-#include "sim/scenario/epochs.h"
 #include "sim/show/objectives.h"
 
 /* A shorter outage is not worth a rerun. */
@@ -58,11 +57,6 @@ static struct rerun_measure measure_of_limit(const struct run *run, const struct
     return measure;
 }
 
-static bool is_near(double ms, uint64_t length_ns)
-{
-    return fabs(ms - value_ms(length_ns).number) <= value_ms(length_ns).number / 10;
-}
-
 /* Returns the first time that agrees with an outage of this length, or else the first that is long
  * enough to include it. A controller's or partition's outage is not measured by its clients, who
  * may ride it out or wait far longer. */
@@ -81,10 +75,11 @@ static const char *metric_of_outage(const struct run *run, enum part_kind part, 
                    : part == PART_PARTITION           ? PARTITION
                                                       : WAIT;
     const char *chosen = NULL;
+    double length_ms = value_ms(length_ns).number;
     for (size_t i = first; i < countof(times); i++) {
-        if (is_near(run_metric(run, times[i]), length_ns))
+        if (fabs(run_metric(run, times[i]) - length_ms) <= length_ms / 10)
             return times[i];
-        if (!chosen && run_metric(run, times[i]) >= value_ms(length_ns).number)
+        if (!chosen && run_metric(run, times[i]) >= length_ms)
             chosen = times[i];
     }
     return chosen ? chosen : times[first];

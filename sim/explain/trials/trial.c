@@ -16,7 +16,7 @@ void variant_append_changes(struct trial_variant *variant, const struct trial_va
         strs_add(&variant->sets, more->sets.items[i]);
 }
 
-/* Returns true if both variants have the same overrides in the same order. Ignores other fields. */
+/* Compares only the overrides, in order. */
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b)
 {
     return strcmp(strs_join(a->sets, "\n"), strs_join(b->sets, "\n")) == 0;

@@ -11,7 +11,6 @@
 #include "sim/explain/connections.h"
 #include "sim/explain/findings.h"
 #include "sim/explain/page/picture/parts.h"
-#include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
 #include "sim/explain/timeline.h"
 #include "sim/observe/judge/holdup.h"
@@ -24,7 +23,6 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
-#include "sim/show/run_judgement.h"
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
