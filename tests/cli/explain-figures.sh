@@ -42,3 +42,33 @@ explain '"duration": "15s", "seed": 276, "cluster": {"nodes": 3, "raft": {"prese
  "timeline": [{"at": {"uniform": ["5s", "6s"]}, "do": "crash", "node": "leader"}]'
 holds "a rare split vote is the problem" eval 'judged FAIL failover_ms && says "0 of 8 other seeds have the problem"'
 holds "  and its cure says that the other seeds cannot confirm it" advised "pre-vote" "on this seed only"
+
+runs=1
+explain "$kafka"', "duration": "40s", "timeline": [{"at": "10s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "22s"}]'
+tells "a partition's outage is not measured by its clients' wait" "longest partition outage"
+
+explain "$kafka"', "duration": "45s", "timeline": [{"at": "10s", "do": "stop", "node": "partition-follower:t/0", "for": "30s"}]' \
+    --set 'topics[0].replication_factor=2'
+holds "giving up a protection comes later, although clients then wait least" eval 'advised_first "more replicas" && advised "fewer in-sync"'
+
+"$program" explain tests/cli/incidents/stall-and-restart.json --runs 2 --jobs 1 >"$folder/out"
+holds "a gain of less than a quarter is no row" eval 'advised "Halve the election timeout" && lacks "Run 5 voters"'
+
+runs=2
+etcd='"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}'
+crash='{"at": "5s", "do": "crash", "node": "leader", "for": "3s"}'
+explain "$etcd, \"timeline\": [$crash]" --seed 9007199254740990
+tells "the seeds go on with 0 after the largest" "seeds 9007199254740991..9007199254740991 and 0..0"
+
+explain "$etcd, \"timeline\": [$crash], \"chaos\": [{\"every\": \"4s\", \"do\": \"pause\", \"node\": \"leader\", \"for\": \"2s\"}]" -v
+holds "a recurring fault is left out by its own index" advised "Without the process pause" "chaos[0].skip=true"
+
+explain "$etcd"', "timeline": [{"at": "4s", "do": "crash", "node": "leader"}, {"at": "8s", "do": "crash", "node": "n3", "optional": true}]' -v
+holds "a failover that never ends on other seeds does not count as none" advised "As written" "s/no end"
+
+runs=4
+explain "$etcd, \"timeline\": [$crash]"', "clients": [{"propose": {"every": "200ms"}}], "objectives": {"availability": ">= 0.87"}' --format json
+median=$(for seed in 2 3 4 5; do
+    "$program" run "$folder/scenario.json" --seed $seed --set cluster.raft.election_ticks=5 --format json
+done | jq -s 'map(.metrics.availability) | sort[1]')
+holds "under a lower limit, a row's median is that of its runs' values" reruns_have "change(\"Halve\").median.measure == $median"

@@ -62,7 +62,9 @@ static const char *cells_text(const struct advice *advice)
     uint64_t first = (advice->trials.seed + 1) & WHOLE_MAX, count = advice->before->tried - 1;
     if (count < 2)
         return str("this seed%s", IF(count, "/seed %" PRIu64, first));
-    return str("this seed/median of seeds %" PRIu64 "..%" PRIu64, first, first + count - 1);
+    uint64_t last = (first + count - 1) & WHOLE_MAX; /* the largest seed is followed by 0 */
+    return str("this seed/median of seeds %" PRIu64 "..%s%" PRIu64, first,
+               IF(last < first, "%" PRIu64 " and 0..", (uint64_t)WHOLE_MAX), last);
 }
 
 /* Says how many other seeds have the problem, and whether the rows rest on few runs. */
@@ -399,8 +401,9 @@ static cJSON *tree_of_figure(const struct goal *goal, const struct score *score,
 {
     const struct value *value = &score->reading.value;
     if (figure == FIGURE_MEASURE)
-        return value->known || !goal->measure.check ? tree_of_number(value->number)
-                                                    : cJSON_CreateNull();
+        return value->known || !(goal->measure.check || is_unended(score, figure))
+                   ? tree_of_number(value->number)
+                   : cJSON_CreateNull();
     return figure == FIGURE_WAIT ? tree_of_ms(score->figures[figure])
                                  : tree_of_count(score->figures[figure]);
 }

@@ -171,7 +171,11 @@ const struct score *median_run(const struct goal *goal, const struct trial_varia
         const struct score *score = &variant->scores[i];
         if (!score->decided)
             return NULL;
-        runs[count++] = (struct ranked_run){amount_of(goal, score, figure), score};
+        runs[count] = (struct ranked_run){amount_of(goal, score, figure), score};
+        /* All runs that meet a lower limit have the same shortfall, so rank them by value. */
+        if (figure == FIGURE_MEASURE && goal->measure.is_too_low)
+            runs[count].amount = (uint64_t)(score->reading.value.number * (double)NS_PER_MS);
+        count++;
     }
     stable_sort(runs, count, sizeof *runs, compare_numbers);
     return count ? runs[(count - 1) / 2].score : NULL;

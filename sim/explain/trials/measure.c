@@ -180,13 +180,15 @@ const char *measure_title(const struct rerun_measure *measure, const struct scen
 
 struct reading read_measure(const struct run *run, const struct rerun_measure *measure)
 {
-    if (!measure->check)
-        return (struct reading){
-            measure_value(run->measures, &measure->ref, 0),
-            run_has_lower_bound(run, &(struct expectation){.window = 0}, &measure->ref),
-            .meets = true, .is_measured = true};
     struct reading reading;
     bool never_ended, of_failovers = metric_is_of_failovers(&measure->ref);
+    if (!measure->check) {
+        const struct value value = measure_value(run->measures, &measure->ref, 0);
+        never_ended = of_failovers && run->account.open && !value.known;
+        return (struct reading){
+            value, run_has_lower_bound(run, &(struct expectation){.window = 0}, &measure->ref),
+            .meets = !never_ended, .is_measured = true};
+    }
     if (measure->is_objective) {
         const struct objective_answer answer = run_objectives(run).items[measure->position];
         reading = (struct reading){answer.value, .at_least = answer.at_least};

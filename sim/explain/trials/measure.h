@@ -30,7 +30,7 @@ struct reading {
     /* Unknown if there was nothing to measure, or if the measured time never ended. */
     struct value value;
     bool at_least;    /* the value was still growing when the run ended */
-    bool meets;       /* the limit, if there is one */
+    bool meets;       /* the limit; without one, false only if a failover never ended */
     bool is_measured; /* false if the run says nothing about the limit */
 };
 
