@@ -72,3 +72,4 @@ median=$(for seed in 2 3 4 5; do
     "$program" run "$folder/scenario.json" --seed $seed --set cluster.raft.election_ticks=5 --format json
 done | jq -s 'map(.metrics.availability) | sort[1]')
 holds "under a lower limit, a row's median is that of its runs' values" reruns_have "change(\"Halve\").median.measure == $median"
+holds "  and a higher value is not worse" reruns_have 'all(.reruns.rows[]; noted("Worse") | not)'
