@@ -27,7 +27,7 @@ static void add_client_wait(struct timeline *timeline, const struct service_wait
     timeline_add_event(
         timeline,
         (struct timeline_event){
-            .at_ns = wait->to_ns,
+            .at_ns = wait->open ? wait->to_ns : wait->with_pause.to_ns,
             .text = wait->open
                         ? str("Client %u had completed no %s for %s", client, noun, length)
                         : str("Client %u completed a %s, after a wait of %s", client, noun, length),

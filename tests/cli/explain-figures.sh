@@ -73,3 +73,14 @@ median=$(for seed in 2 3 4 5; do
 done | jq -s 'map(.metrics.availability) | sort[1]')
 holds "under a lower limit, a row's median is that of its runs' values" reruns_have "change(\"Halve\").median.measure == $median"
 holds "  and a higher value is not worse" reruns_have 'all(.reruns.rows[]; noted("Worse") | not)'
+
+runs=2
+explain '"duration": "50s", "cluster": {"nodes": 3, "raft": {"preset": "consul"}}, "clients": [{"propose": {"every": "500ms"}}],
+ "objectives": {"client.wait_ms": "<= 1s"}, "timeline": [{"at": "25s", "do": "disk-full", "node": "leader", "for": "20s"}]' --format json
+holds "a client completes no command before there is a leader" json_has '.timeline.words |
+    (map(select(.text | contains("took over")))[-1].at_ms) < (map(select(.text | contains("completed a command")))[-1].at_ms)'
+
+explain '"duration": "50s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "clients": [{"propose": {"every": "200ms"}}],
+ "timeline": [{"at": "10s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "10s", "do": "pause", "node": "n2", "for": "20s"},
+              {"at": "10s", "do": "disk-stall", "node": "n2", "for": "20s"}]'
+holds "a cause that is harmless alone says so" says "It needs one of the other faults too"

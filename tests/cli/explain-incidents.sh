@@ -83,7 +83,7 @@ tells "a wait for a hung disk is told although a later fault has no target" "b1'
 timeline slow-broker
 tells "a record that queued is told with the slow disk" "writes waited for b1's disk" "was acknowledged 23.8 s later"
 
-timeline stale-consumer
+timeline stale-consumer --seed 1
 holds "a consumer waits until the old leader learns that it was replaced" \
     says_like "n2 was elected.* n1 learned that it was no longer the leader.* Group app received records, after a wait of 53.9 s"
 

@@ -188,3 +188,9 @@ plan stalls '{"seed": 49, "duration": "40s", "cluster": {"nodes": 3, "raft": {"p
  "timeline": [{"at": "13s", "do": "slow", "node": "leader", "add": "120ms", "for": "10s"}, {"at": "16.8s", "do": "crash", "node": "same-as:timeline[0]"}]}'
 expect "a leader that stalls twice and is then killed" 0 "$program" run "$folder/stalls.json"
 holds "  is named with its fault, and with a real length of the rerun" says_like "stalled for [0-9.]+ s by the slow.* after 60 s without the repair"
+
+plan joined '{"duration": "55s", "cluster": {"nodes": 3, "raft": {"preset": "rke2"}}, "clients": [{"propose": {"every": "200ms"}}],
+ "timeline": [{"at": "18s", "do": "disk-full", "node": "leader", "for": "30s"},
+              {"at": "32s", "do": "partition", "sides": [["follower"], ["others"]], "for": "10s"}]}'
+expect "a second fault costs the quorum" 0 "$program" run "$folder/joined.json"
+tells "  and is named, although the first one lasted longer" "did not survive the network partition"

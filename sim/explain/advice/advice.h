@@ -47,7 +47,7 @@ struct row {
     struct note *notes;
     size_t note_count;
     uint64_t rank[6]; /* the keys by which changes are ordered */
-    bool is_cause, is_enough_alone;
+    bool is_cause, is_enough_alone, is_harmless_alone;
     bool is_remedy_obvious; /* it is then only in JSON */
     bool is_shown;          /* without -v */
 };

@@ -30,7 +30,7 @@ static const char *command_text(const struct explain *explain, struct strs sets)
 static const char *causes_text(const struct advice *advice)
 {
     struct strs causes = {0}, enough = {0};
-    bool lesser_is_enough = false;
+    bool lesser_is_enough = false, needs_others = false;
     if (!advice->before)
         return "";
     for (size_t i = 0; i < advice->rows.count; i++) {
@@ -39,6 +39,7 @@ static const char *causes_text(const struct advice *advice)
             strs_add_once(&causes, row->fix.condition);
         if (row->is_enough_alone)
             strs_add(&enough, row->is_cause ? NULL : row->fix.condition);
+        needs_others |= row->is_cause && row->is_harmless_alone;
         lesser_is_enough |= row->is_enough_alone && row->is_cause;
     }
     if (!causes.count && goal_is_harmless(&advice->trials.goal))
@@ -50,6 +51,8 @@ static const char *causes_text(const struct advice *advice)
         return SENTENCES(named, str("%s %s %senough alone%s.", str_capital(strs_and(enough)),
                                     enough.count > 1 ? "are" : "is", IF(enough.count > 1, "each "),
                                     IF(lesser_is_enough, ", too")));
+    if (needs_others && causes.count == 1)
+        return SENTENCES(named, "It needs one of the other faults too.");
     if (advice->needs_no_fault)
         return SENTENCES(named, "The problem also occurs without the faults.");
     return causes.count ? named

@@ -68,6 +68,7 @@ static const char *metric_of_outage(const struct run *run, enum part_kind part, 
                                         [PARTITION] = "partition.longest_outage_ms",
                                         [LEADER] = "outage.total_ms",
                                         "outage.longest_ms",
+                                        "failover_ms",
                                         "leaderless_ms",
                                         "client.cold_start_wait_ms"};
     size_t first = !measures_of_topics(run->measures) ? WAIT
