@@ -155,7 +155,8 @@ static void add_group(struct design_comparison *all, enum group group)
         folded->title = "two sites are cut apart";
     } else {
         folded->name = "others";
-        folded->title = str("the worst of %zu other faults", folded->fault_count);
+        folded->title = str("the worst of %zu %sfaults", folded->fault_count,
+                            IF(all->folded_count > 1, "other "));
     }
 }
 
