@@ -67,7 +67,9 @@ struct strs describe_partitions(const struct cluster_state *cluster)
     }
     struct strs lines = STRS(str("The cluster has %s: %u leaderless and %u under-replicated.",
                                  str_counted(total, "partition"), leaderless, under_replicated));
-    for (size_t i = 0; i < min_u64(named.count + rest.count, NAMED_MAX); i++)
-        strs_add(&lines, i < named.count ? named.items[i] : rest.items[i - named.count]);
+    for (size_t i = 0; i < rest.count; i++)
+        strs_add(&named, rest.items[i]);
+    for (size_t i = 0; i < named.count && i < NAMED_MAX; i++)
+        strs_add(&lines, named.items[i]);
     return lines;
 }

@@ -61,7 +61,7 @@ holds "  whatever the first election took" json_has '.rows[0].verdict == "surviv
 
 mkdir "$folder/ten" "$folder/bin"
 for i in {0..9}; do
-    plan ten/$i '{"duration": "3s", "cluster": {"nodes": 3}, "expect": {"leaders.count": "== 9"}}'
+    plan "ten/$i" '{"duration": "3s", "cluster": {"nodes": 3}, "expect": {"leaders.count": "== 9"}}'
 done
 expect "ten scenarios fail" 1 "$program" test "$folder/ten" --summary "$folder/s.md"
 sed '/^<details>/,$d' "$folder/s.md" >"$folder/out"

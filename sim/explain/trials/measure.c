@@ -233,7 +233,7 @@ const char *reading_text(const struct rerun_measure *measure, const struct readi
     if (!measure->is_time)
         return str("%s%s", IF(reading->at_least, "at least "),
                    value_text(measure->ref.metric, measure->statistic, reading->value, bound).text);
-    bool rounds_to_limit = !reading->meets && number > bound->number &&
+    bool rounds_to_limit = bound && !reading->meets && number > bound->number &&
                            strcmp(str_span_ms(number), str_span_ms(bound->number)) == 0;
     return str("%s%s", reading->at_least ? "at least " : IF(rounds_to_limit, "just over "),
                str_span_ms(number));
