@@ -92,6 +92,8 @@ const char *recovery_title(const struct explain *explain);
 
 /* ---- internal to this folder ---- */
 
+/* Returns how many reruns the budget allows with `--runs seeds`, however long the run is. */
+uint64_t least_reruns(uint64_t seeds);
 /* Returns true if the fix concerns the brokers, rather than the nodes that run Raft. */
 bool concerns_brokers(const struct scenario *scenario, const struct fix *fix);
 
