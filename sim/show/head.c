@@ -147,7 +147,7 @@ static struct rows list_rows(const struct head *head, size_t shown, enum doc_for
     ADD_ROW(&rows, "also", rest + strspn(rest, ";: "));
     const struct expectation *check = head->judgement.subject.check;
     if (format == DOC_HTML && check && check->bound_count && *check_meaning(check))
-        ADD_ROW(&rows, "metric", str("%s: %s", check->metric, check_meaning(check)));
+        ADD_ROW(&rows, "metric", check_meaning(check));
     add_what_ran(head, format, &rows);
     if (head->faults_of)
         ADD_ROW(&rows, "faults", planned_faults_text(head->faults_of));

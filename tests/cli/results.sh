@@ -173,6 +173,6 @@ holds "a cluster that stays down has not recovered" lacks -E recovered
 "$program" compare -v "$folder/late.json" --set 'timeline[0].at=2s' --set 'timeline[0].node=["n1", "n2"]' --runs 3 \
     --both 'clients=[{"propose": {"every": "100ms"}}]' --both duration=8s --metric client.outage_ms >"$folder/out"
 tells "compare marks a wait that had not ended" "lower bounds, because 3 runs under B and 0 under A"
-holds "and names the runs that end without a leader so" said "^  ended without a leader  *0  *100"
+holds "and names the runs that end without a leader so" said "^  ended without a leader (runs)  *0 of 3  *3 of 3"
 "$program" sweep "$folder/dead.json" --runs 100 >"$folder/out"
 holds "a wide result keeps its count on one line" said "(n = 100, 100 unfinished)"

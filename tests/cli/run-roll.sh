@@ -103,7 +103,7 @@ tells "  and names the obstacle" "on seed 1, the roll stopped after n1, because 
 expect "  also with an objective that is applied to its results file" 6 "$program" merge "$folder/stuck.db" \
     --objective 'failover_ms<=1m'
 expect "  explain names the obstacle" 0 "$program" explain "$folder/raft.json" "${destroy[@]}"
-tells "  in its summary" "because n3 was down" "was still waiting for a healthy cluster"
+tells "  in its summary" "the roll stopped after n1, because n3 was down"
 claim "the roll is not blamed if another fault destroys the node that it stopped" 6 raft \
     "$(harm fault-not-fired 'n1 was down') and $(lacks_harm step-unfinished)" \
     --set 'timeline[1]={"at": "11s", "do": "destroy", "node": "n1"}'

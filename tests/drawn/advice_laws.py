@@ -117,7 +117,7 @@ def command_reproduces_row(case: Case) -> Iterator[str]:
             yield from (f"'{row['text']}' has the median {one}" for one in differing(row["median"], medians))
 
 
-@law("Raft", "Kafka")
+@law("change")
 def first_change_worsens_nothing(case: Case) -> Iterator[str]:
     """On 60 seeds that `explain` did not use, the first change does not raise the problem's metric on far more seeds than it lowers it."""
     scenario, rows = troubled_incident(case)

@@ -162,6 +162,6 @@ test('rows that a timeline leaves out can be shown', async () => {
 test("a page explains its verdict's metric, and names no entry of a scenario that the reader cannot see", async () => {
   const page = await open(plot('leader-crash', '--set', 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}]',
     '--set', 'expect={"failover_ms": "<= 1ms"}'));
-  assert.match(await text(page, '#head'), /failover_ms: longest outage of any leader/);
+  assert.match(await text(page, '#head'), /longest outage of any leader/);
   assert.doesNotMatch(await text(page, '#story'), /timeline\[/);
 });
