@@ -84,3 +84,24 @@ explain '"duration": "50s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
  "timeline": [{"at": "10s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "10s", "do": "pause", "node": "n2", "for": "20s"},
               {"at": "10s", "do": "disk-stall", "node": "n2", "for": "20s"}]'
 holds "a cause that is harmless alone says so" says "It needs one of the other faults too"
+
+explain "$etcd, \"timeline\": [$crash]"', "expect": {"failover_ms": ">= 9s"}'
+holds "a check that fails because the run went better than expected gets no advice" eval 'judged FAIL failover_ms && lacks RERUNS'
+
+explain "$kafka"', "duration": "35s", "objectives": {"failover_ms": "<= 3500ms"},
+ "timeline": [{"at": "10s", "do": "crash", "node": "partition-leader:t/0"}]' --set 'cluster.nodes=["b1", "b2", "b3", "c1"]' --set 'cluster.controllers=["c1"]'
+holds "if half a session timeout still misses the limit, a third is offered" advised "broker.session.timeout.ms = 3000"
+
+runs=1
+explain '"seed": 14, "duration": "100s", "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "raft": {"preset": "kraft"}, "controllers": ["c1", "c2", "c3"]},
+ "topics": [{"name": "t", "partitions": 1, "replication_factor": 2, "min.insync.replicas": 1}], "network": {"latency": "1ms"},
+ "clients": [{"produce": {"topic": "t", "every": "500ms", "acks": "all"}}],
+ "timeline": [{"at": "20s", "do": "pause", "node": "b2", "for": "40s"}, {"at": "74s", "do": "isolate", "node": "partition-leader:t/0", "for": "20s"}]'
+holds "a run without a problem gets no change that adds a harm" eval 'advised "Halve the session" && lacks "New harm"'
+
+runs=8
+explain '"seed": 55, "duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "openshift"}}, "network": {"latency": "2ms"},
+ "clients": [{"propose": {"every": "100ms"}}], "objectives": {"client.wait_ms": "<= 5s"},
+ "timeline": [{"at": "12s", "do": "loss", "from": "n2", "both": true, "probability": "40%", "for": "5s"},
+              {"at": "14s", "do": "flap", "node": "follower", "down": "3s", "up": "5s", "for": "10s"}]'
+holds "a fault without which no other seed misses the limit is a cause, although this seed still does" blamed "link failure"

@@ -78,4 +78,4 @@ plan scenario '{"duration": "90s", "cluster": {"nodes": 3, "raft": {"preset": "h
  "chaos": [{"do": "propose", "count": 10, "size": "900kB", "every": "15s", "from": "5s"}]}'
 "$program" explain "$folder/scenario.json" --runs 1 --jobs 1 -v >"$folder/out"
 holds "advice on a run with very many packets is based on its beginning" \
-    says_like "provide more bandwidth.* The reruns end after [0-9]+ s"
+    says_like "The reruns end after [0-9]+ s.*provide more bandwidth"

@@ -119,18 +119,19 @@ def command_reproduces_row(case: Case) -> Iterator[str]:
 
 @law("change")
 def first_change_worsens_nothing(case: Case) -> Iterator[str]:
-    """On 60 seeds that `explain` did not use, the first change does not raise the problem's metric on far more seeds than it lowers it."""
+    """On 60 seeds that `explain` did not use, the first change does not worsen the problem's metric on far more seeds than it improves it."""
     scenario, rows = troubled_incident(case)
     changes, measure = [row for row in rows if row["kind"] == "change"], explanation_of(case, "incident", scenario)["reruns"]["metric"]
-    require(changes and measure != "availability")
+    require(changes)
     seeds = range(scenario["seed"] + 2000, scenario["seed"] + 2060)
     before, after = swept(case, rows[0], seeds, measure), swept(case, changes[0], seeds, measure)
     require("measure" in before[0])
     case.count("change", scenario)
-    worse = sum(new["measure"] > 1.1 * old["measure"] for old, new in zip(before, after))
-    better = sum(old["measure"] > 1.1 * new["measure"] for old, new in zip(before, after))
+    was, now = ([1 - run["measure"] if measure == "availability" else run["measure"] for run in runs] for runs in (before, after))
+    worse = sum(new > 1.1 * old for old, new in zip(was, now))
+    better = sum(old > 1.1 * new for old, new in zip(was, now))
     if worse - better > 3 * (worse + better) ** 0.5:
-        yield f"'{changes[0]['text']}' raises {measure} on {worse} seeds, and lowers it on {better}"
+        yield f"'{changes[0]['text']}' worsens {measure} on {worse} seeds, and improves it on {better}"
 
 
 @law("cure")

@@ -97,6 +97,8 @@ static const char *notes_text(const struct explain *explain, const struct advice
 {
     bool brief = is_brief(explain);
     struct strs sentences = {0};
+    if (row->kind == ROW_AS_WRITTEN)
+        strs_add(&sentences, seeds_text(advice));
     if (row->remedy && (row->is_cause || row->is_enough_alone) && !row->is_remedy_obvious)
         add_once(&sentences, said, str("Remedy: %s.", str_lower_initial(row->remedy)));
     if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone &&
@@ -337,7 +339,6 @@ static void print_table(const struct explain *explain, const struct advice *advi
     print_with_cells(doc, "", titles);
     for (size_t i = 0; i < table->row_count; i++)
         print_row(explain, advice, table, i);
-    DOC_SAY(doc, seeds_text(advice));
 }
 
 /* ---- a page, such as the playground's ---- */
@@ -374,7 +375,6 @@ static void add_page_table(const struct explain *explain, const struct advice *a
     for (size_t i = 0; i < table->row_count; i++)
         ADD_ITEM(rows, page_row(explain, advice, table, i));
     ADD_KEYS(doc_json_add_item(doc), KEY("rows", rows));
-    DOC_SAY(doc, seeds_text(advice));
 }
 
 void print_reruns(const struct explain *explain, const struct advice *advice)

@@ -148,7 +148,8 @@ struct rerun_measure choose_measure(const struct run *run, const struct subject 
         return limit;
     if (harm != HARM_COUNT)
         return measure_of_harm(run, subject->part.kind, harm);
-    const char *name = metric_of_passing_run(run);
+    /* A check that fails because the run went better than expected needs no fix. */
+    const char *name = run->verdict == VERDICT_EXPECTATION ? NULL : metric_of_passing_run(run);
     return name ? measure_of_metric(name) : (struct rerun_measure){0};
 }
 
