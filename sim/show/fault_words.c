@@ -193,7 +193,7 @@ static const char *options_text(const struct item *item)
     return strs_join(options, ", ");
 }
 
-static const char *item_text(const struct scenario *scenario, const struct item *item)
+const char *planned_action_text(const struct scenario *scenario, const struct item *item)
 {
     const char *details = JOIN(", ", action_size_text(item), options_text(item));
     return JOIN(" ", item->action->name, aim_text(scenario, item), IF(*details, "(%s)", details),
@@ -210,7 +210,7 @@ static const char *host_faults_text(const struct scenario *scenario)
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
         if (faults >> fault & 1)
             strs_add(&keys, host_fault_key(fault));
-    return strs_join(keys, ", ");
+    return IF(keys.count, "simulated bug%s %s", IF(keys.count > 1, "s"), strs_join(keys, ", "));
 }
 
 static bool is_fault(const struct item *item)
@@ -227,11 +227,11 @@ const char *planned_faults_text(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->item_count && named.count < NAMED_MAX; i++) {
         const struct item *item = &scenario->items[i];
         if (is_fault(item) || named.count + faults_left < NAMED_MAX)
-            strs_add(&named, item_text(scenario, item));
+            strs_add(&named, planned_action_text(scenario, item));
         faults_left -= is_fault(item);
     }
     size_t more = scenario->item_count - named.count;
     strs_add(&named, IF(more, "and %s", str_counted(more, "more action")));
     const char *all = JOIN("; ", host_faults_text(scenario), strs_join(named, "; "));
-    return *all ? all : "no timeline or chaos";
+    return *all ? all : "none scheduled";
 }

@@ -34,8 +34,9 @@ static struct focus_limit limit_of_check(const struct subject *subject, const st
     const struct bound *limit = subject->limit;
     if (!limit || !limit->time || !is_upper_bound(limit) || !measures_whole_period(subject, focus))
         return (struct focus_limit){0};
-    return limit_from(subject->part.time.from_ns, (uint64_t)(limit->number * NS_PER_MS),
-                      str("%s %s", subject->check->text, limit->text),
+    uint64_t limit_ns = (uint64_t)(limit->number * NS_PER_MS);
+    return limit_from(subject->part.time.from_ns, limit_ns,
+                      str("%s (%s)", str_span(limit_ns), subject->check->text),
                       metric_list_contains(CLIENT_WAITS, subject->check->metric) ? "wait"
                                                                                  : "outage");
 }
@@ -48,6 +49,8 @@ static struct focus_limit limit_of_failover(const struct run *run, const struct 
         const struct interval down = outage_downtime(&view, &one);
         uint64_t limit_ns = ordinary_failover_max_ns(&view, of_partition);
         if (!interval_length_ns(down)) /* the old leader worked until the new one took over */
+            continue;
+        if (one.cold_start) /* the results do not count it as a failover */
             continue;
         if (one.to_ns == focus->to_ns && one.from_ns <= focus->from_ns &&
             focus->from_ns <= down.from_ns &&

@@ -13,8 +13,8 @@ const char *check_meaning(const struct expectation *check)
     if (strcmp(check->text, "liveness") == 0)
         return "a leader is elected whenever a healthy majority is connected";
     struct metric_ref ref;
-    struct suggestion nearest = {0};
-    if (!check->metric || !metric_resolve(check->metric, &ref, &nearest))
+    const char *statistic;
+    if (!check->metric || !expectation_resolve(check, &ref, &statistic))
         return "";
     if (ref.startup) /* the help describes a failover */
         return "measured on the first election";

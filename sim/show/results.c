@@ -507,17 +507,23 @@ static struct box longest_of(uint64_t count, struct result_time time, const char
 }
 
 /* A median would hide the one outage of a run that never ended, so its box has the longest time. */
-static struct box longest_of_run(const struct results *results, enum result_kind kind)
+static struct box failover_of_run(const struct results *results)
+{
+    const struct leader_results *raft = &results->raft, *partitions = &results->partitions;
+    bool is_planned = raft->cause_count == 1 && raft->failover->planned && !partitions->cause_count;
+    return longest_of(failover_count(raft) + failover_count(partitions),
+                      results_longest_failover(results),
+                      is_planned ? "a planned handover; no leader failed"
+                                 : "from losing a leader until one works");
+}
+
+/* An election also fails to converge if its winner works, but some node does not follow it. That is
+ * not "never", which would read as an outage without an end. */
+static struct box convergence_of_run(const struct results *results)
 {
     const struct leader_results *raft = &results->raft, *partitions = &results->partitions;
     uint64_t unconverged = raft->unconverged + partitions->unconverged;
-    bool is_planned = raft->cause_count == 1 && raft->failover->planned && !partitions->cause_count;
-    if (kind == RESULT_FAILOVER)
-        return longest_of(failover_count(raft) + failover_count(partitions),
-                          results_longest_failover(results),
-                          is_planned ? "a planned handover; no leader failed"
-                                     : "from losing a leader until one works");
-    if (unconverged)
+    if (unconverged && (results_longest_failover(results).at_least || !raft->elections.total))
         return (struct box){"never",
                             str("no agreed leader in %s", str_counted(unconverged, "outage"))};
     struct result_times times =
@@ -525,8 +531,13 @@ static struct box longest_of_run(const struct results *results, enum result_kind
     uint64_t count = times.count + partitions->convergence.count;
     if (partitions->convergence.longest.ms > times.longest.ms)
         times = partitions->convergence;
-    return longest_of(count, times.longest,
-                      count ? "until the nodes follow a new leader" : "no election was timed");
+    const char *partial =
+        IF(unconverged, "not all nodes followed %s", str_counted(unconverged, "winner"));
+    if (!count)
+        return unconverged ? (struct box){"partial", partial}
+                           : (struct box){"none", "no leader was replaced"};
+    struct box box = longest_of(count, times.longest, "until the nodes follow a new leader");
+    return (struct box){box.value, JOIN("; ", box.caption, partial)};
 }
 
 /* Describes the box of a single run that has no failover. */
@@ -559,7 +570,7 @@ void results_add_boxes_json(const struct results *results, cJSON *object)
         if (results->runs == 1 && kind == RESULT_CHURN)
             box.caption = run_churn_caption(results);
         else if (results->runs == 1 && results_main_failover(results))
-            box = longest_of_run(results, kind);
+            box = kind == RESULT_FAILOVER ? failover_of_run(results) : convergence_of_run(results);
         else if (results->runs == 1 && kind == RESULT_CONVERGENCE)
             box.caption = calm_convergence_caption(results);
         ADD_ITEM(list,

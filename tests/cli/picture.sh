@@ -161,7 +161,7 @@ holds "a wait that rounds to its limit says by how much it missed" check_marks '
     --set 'clients[0].propose.ask=leader' --set 'clients[0].timeout=5s' --set network.latency=500us --set disk.fsync=500us \
     --set 'timeline=[{"at": "5050ms", "do": "crash", "node": "leader", "power": true}]'
 holds "an optional fault that never fired is named" pass_shows "
-    {'what': 'also', 'text': 'the pause in timeline[1] never fired'} in facts['head']" \
+    {'what': 'also', 'text': 'planned, but never fired: pause leader at 5.1 s for 1 s'} in facts['head']" \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}, {"at": "5100ms", "do": "pause", "node": "leader", "for": "1s", "optional": true}]'
 holds "a pass that quotes a wait which no fault touched shows the failover, without the wait's limit" pass_shows "
     '14.000 s' in $rows and facts['subject']['at'] == 14e6 and
@@ -176,3 +176,10 @@ holds "the timeline is about lost records, and says so, although a wait missed i
     --set 'topics=[{"name": "t", "partitions": 1, "replication_factor": 3}]' \
     --set 'clients=[{"produce": {"topic": "t", "every": "500ms", "acks": 1}}, {"produce": {"topic": "t", "every": "500ms"}}]' \
     --set 'timeline=[{"at": "10s", "do": "isolate", "node": "partition-leader:t/0", "for": "15s"}]'
+plot_scenario random-mixed-libraries >/dev/null 2>&1
+holds "convergence is not 'never' if every outage ended" page_satisfies "facts['verdict'] == 'PASS' and
+    facts['results'][0]['value'].endswith('s') and 'not all nodes followed 1 winner' in facts['results'][0]['caption']"
+holds "the wait is not put beside the slowest latency" page_satisfies "'wait' in facts and 'wait' not in facts['clients']['summary']"
+holds "a check on a count has its meaning" pass_shows "facts['checks'][-1]['meaning']" --set 'expect={"leaders.count": ">= 1"}'
+plot_scenario elector-controller-and-broker-down >/dev/null 2>&1
+holds "partitions on etcd's Raft are not called just etcd" page_satisfies "'etcd 3.5 with Kafka-style partitions' in facts['simulated']"

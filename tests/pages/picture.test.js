@@ -210,8 +210,8 @@ test('the visible picture is saved as an SVG with the same words, and as a PNG o
 test('a pass opens on what its first line quotes, and draws the limit', async () => {
   for (const [limit, which, ...flags] of [
     [/^limit: .* by default/, /^outage 1 of 1$/, 'leader-crash', '--set', 'expect={}'],
-    [/^limit: (.*<= 1s|1 s)/, /^outage 1 of 1$/, 'split-vote'],
-    [/^limit: failover_ms <= 20s/, /^partition outage/, 'kraft-broker-crash', '--set', 'objectives={"failover_ms": "<= 20s"}'],
+    [/^limit: 1 s/, /^outage 1 of 1$/, 'split-vote'],
+    [/^limit: 20 s \(failover_ms\)/, /^partition outage/, 'kraft-broker-crash', '--set', 'objectives={"failover_ms": "<= 20s"}'],
   ]) {
     const page = await open(plot(...flags));
     assert.equal(await text(page, '#verdict'), 'PASS');

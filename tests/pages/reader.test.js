@@ -165,3 +165,33 @@ test("a page explains its verdict's metric, and names no entry of a scenario tha
   assert.match(await text(page, '#head'), /longest outage of any leader/);
   assert.doesNotMatch(await text(page, '#story'), /timeline\[/);
 });
+
+const wordsOf = async page => (await drawnTexts(page)).map(({words}) => words);
+
+test('arrows that would hide each other are left out, and zooming in shows them', async () => {
+  const page = await open(plot('flapping-follower-check-quorum'));
+  assert.match((await wordsOf(page)).join('|'), /zoom in to see \d+ (more )?messages/);
+  assert.ok(await page.evaluate(() => globalThis.arrows.length) < 60);
+  assert.equal(await page.locator('#logs').isVisible(), true);
+  await page.keyboard.press('n');
+  assert.ok((await wordsOf(page)).includes('vote for me?'));
+});
+
+test('a leader is not said to serve clients while the outage goes on', async () => {
+  assert.equal((await wordsOf(await open(plot('cut-drops')))).filter(words => words === 'serves clients').length, 1);
+});
+
+test('a start-up opens on its first leader, without a limit for failovers, and a random loss is just "lost"', async () => {
+  const page = await open(plot('lossy-30-percent', '--set', 'duration=5s')), words = await wordsOf(page);
+  assert.ok((await rowsOf(page, '#nodes')).some(([, role]) => role === 'leader'));
+  assert.deepEqual(words.filter(one => /^(lost: loss|limit)/.test(one)), []);
+});
+
+test('a calm run shows the node that joins late, and the side panel cuts no word off', async () => {
+  const page = await open(plot('i26-metadata-split-fixed'));
+  assert.equal(await text(page, '#which'), 'no outage after start-up');
+  await page.locator('#find').fill('1s');
+  await page.keyboard.press('Enter');
+  assert.match(await text(page, '#logs'), /not started/);
+  assert.ok(await page.locator('#logs small').evaluateAll(notes => notes.every(note => note.scrollWidth <= note.clientWidth)));
+});

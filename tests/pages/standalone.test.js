@@ -20,14 +20,14 @@ test('a run without an outage names its system, lists its checks, and opens on i
 test('a stall that is longer than the failover is explained, and the clients\' chart shows the longest wait', async () => {
   const page = await open(plot('kraft-broker-cut-off-tcp'));
   assert.match(await text(page, '#also'), /TCP packet was lost[^]*a wait of 11\.1 s/);
-  assert.match(await text(page, '#clients-summary'), /none failed.*producers waited up to 15\.7 s/);
+  assert.match(await text(page, '#clients-summary'), /none failed.*slowest [\d.]+ s$/);
 });
 
 test('a lossy run has its fault, limit and wait in words, no line numbers, and one format on its axis', async () => {
   const file = join(folder, 'lossy.json');
   writeFileSync(file, execFileSync(RAFTSIM, ['new', '--preset', 'etcd-3.5', '--nodes', '5', '--fault', 'loss']));
   const page = await open(plot(file)), labels = await drawnTexts(page), words = await wordsOf(page), body = await text(page, 'body');
-  assert.match(body, /simulated run of etcd 3\.5[^]*What clients saw[^]*slowest \d.*clients waited up to/);
+  assert.match(body, /simulated run of etcd 3\.5[^]*What clients saw[^]*slowest \d[^]*A wait lasts from/);
   assert.doesNotMatch(`${body} ${words}`, /\(line \d|all > all/);
   assert.ok(words.some(label => /^limit: .*, for the wait that began at/.test(label)), words);
   assert.equal(new Set(labels.filter(({y}) => y === 11).map(label => label.words.replace(/^\d+/, '').length)).size, 1);

@@ -121,14 +121,12 @@ static struct interval time_of_column(const struct request_columns *columns, uin
 
 /* ---- latency ---- */
 
+/* Names no partition: a wait on one that kept its leader would seem to contradict the outage. */
 static const char *waiter_text(const struct scenario *scenario, struct run_part part)
 {
     bool consumes = part.client && scenario->clients[part.client - 1].kind == CLIENT_CONSUMES;
-    const char *who = JOIN(", ",
-                           IF(part.client && scenario->client_count > 1, "client %u%s", part.client,
-                              IF(consumes, ", a consumer")),
-                           part.partition ? partition_name(scenario, part.partition - 1) : "");
-    return IF(*who, " (%s)", who);
+    return IF(part.client && scenario->client_count > 1, " (client %u%s)", part.client,
+              IF(consumes, ", a consumer"));
 }
 
 static void add_longest_wait(struct layout *layout)
@@ -247,12 +245,24 @@ static void add_rates(struct layout *layout)
     }
 }
 
+/* Leaves out the wait, which has a bracket: beside the slowest latency it would seem to contradict
+ * that. The percentiles are rounded up, so one may be just above the slowest. */
+static const char *summary_text(struct results results)
+{
+    struct request_results *requests = &results.requests;
+    double excess = requests->p99.p50.ms / requests->slowest.p50.ms;
+    if (excess > 1 && excess <= 1.05)
+        requests->p99 = requests->slowest;
+    results.waits = (struct result_times){0};
+    return clients_text(&results);
+}
+
 struct client_view lay_out_client_view(const struct run *run, const struct request_columns *columns)
 {
     if (!columns->count)
         return (struct client_view){0};
     struct layout layout = {run, columns, .results = results_of_run(run)};
-    layout.view.summary = clients_text(&layout.results);
+    layout.view.summary = summary_text(layout.results);
     if (run_extra_time_ns(run) >= columns->width_ns)
         add_bracket(&layout, (struct interval){run->duration_ns, run->simulated_ns}, "extra time",
                     grey);

@@ -19,6 +19,7 @@
 #include "sim/scenario/message_name.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/clients.h"
+#include "sim/show/fault_words.h"
 #include "sim/show/focus_limit.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
@@ -191,7 +192,7 @@ void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns)
 static cJSON *failover_phases_json(const struct episode *outage)
 {
     static const char *const words[PHASE_COUNT] = {
-        [PHASE_NO_QUORUM] = "too few nodes for a majority",
+        [PHASE_NO_QUORUM] = "without a connected majority",
         [PHASE_DETECT] = "until a node campaigns",
         [PHASE_PREVOTE] = "pre-votes",
         [PHASE_VOTE] = "voting",
@@ -395,11 +396,10 @@ static cJSON *timeline_json(struct explain explain)
     return lines_to_json(timeline_of_verdict(&explain, NULL));
 }
 
-/* The head lists the faults as they were planned. This names those that never began, except for
- * the ones that the harm fault-not-fired reports. */
+/* The head lists the faults as they were planned. This reports any that never began, except
+ * for the ones that the harm fault-not-fired reports. */
 static const char *unfired_actions_text(const struct run *run)
 {
-    enum { NAMED_MAX = 3 };
     const struct action_outcomes *outcomes = measures_state(run->measures, &family_items);
     bool has_harm = harms_have(run->account.harms, HARM_fault_not_fired);
     struct strs unfired = {0};
@@ -407,12 +407,10 @@ static const char *unfired_actions_text(const struct run *run)
         const struct item *item = &run->scenario->items[i];
         if (!outcomes->items[i].first && !action_does(item->action, EFFECT(HEALS)) &&
             (item->optional || !has_harm))
-            strs_add(&unfired, str("the %s in %s", item->action->name, entry_path(item)));
+            strs_add(&unfired, planned_action_text(run->scenario, item));
     }
-    if (unfired.count > NAMED_MAX)
-        return str("%s and %s never fired", unfired.items[0],
-                   str_counted(unfired.count - 1, "more action"));
-    return IF(unfired.count, "%s never fired", strs_and(unfired));
+    return IF(unfired.count, "planned, but never fired: %s%s", unfired.items[0],
+              IF(unfired.count > 1, "; and %s", str_counted(unfired.count - 1, "more action")));
 }
 
 /* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, timeline, replay
@@ -452,10 +450,11 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
 static void add_wait_box_json(const struct results *results, cJSON *tree)
 {
     if (results->waits.count)
-        ADD_KEYS(tree, KEY("wait", OBJECT(KEY("what", clients_wait_name(results)),
-                                          KEY("value", result_time_text(results->waits.longest)),
-                                          KEY("caption", JOIN("; ", "the longest",
-                                                              clients_failures_text(results))))));
+        ADD_KEYS(tree,
+                 KEY("wait", OBJECT(KEY("what", clients_wait_name(results)),
+                                    KEY("value", result_time_text(results->waits.longest)),
+                                    KEY("caption", JOIN("; ", "the longest, until any success",
+                                                        clients_failures_text(results))))));
 }
 
 cJSON *page_data_json(const struct page_source *source)

@@ -12,7 +12,9 @@ static const char *simulated_system(const struct scenario *scenario)
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.context)
             return "a cluster that runs a Raft library's own code";
-    return system_title(scenario->preset);
+    bool has_own_elector = scenario->elector && !scenario_is_kraft(scenario);
+    return str("%s%s", system_title(scenario->preset),
+               IF(has_own_elector, " with Kafka-style partitions"));
 }
 
 static cJSON *check_json(const struct expectation_result *result)

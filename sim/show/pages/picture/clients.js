@@ -57,7 +57,7 @@ function drawClients(scene, scale = devicePixelRatio || 1) {
 }
 
 function showClients(scene) {
-  const {clients} = scene.run.facts;
+  const {clients, partitions} = scene.run.facts;
   $('clients').hidden = !clients;
   if (!clients) return;
   $('clients-summary').textContent = clients.summary;
@@ -67,6 +67,9 @@ function showClients(scene) {
     entry.append(swatch, ` ${name}`);
     return entry;
   }));
+  if (partitions) $('clients-key').append(element('span', 'moves: a partition gains or loses a leader'));
+  if (clients.labels.some(({words}) => words === 'extra time'))
+    $('clients-key').append(element('span', "extra time: simulated after the scenario's end, until the results are final"));
   drawClients(scene);
 }
 

@@ -67,7 +67,7 @@ function showCluster(scene, cluster) {
   for (const [id, text] of Object.entries(lines)) setText($(id), text);
   showRing(scene.ring, run, cluster);
   showLogs(scene, cluster);
-  $('log-section').classList.toggle('left-out', cluster.nodes.some(({leftOut}) => leftOut) && !cluster.nodes.some(({log}) => log));
+  $('log-section').classList.toggle('left-out', !cluster.nodes.some(({log}) => log?.last));
   if (inPlayground) showStartButton(scene, cluster);
 }
 

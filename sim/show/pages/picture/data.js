@@ -152,7 +152,7 @@ function findWaitingPeriods(run) {
     if (heard !== null) {
       const leader = ignoredLeader(run, campaign);
       waits.push({node, from: heard, to: at, silence,
-        words: leader ? `in a newer ${TERM}, ignores ${name(leader)} for` : 'hears no leader for'});
+        words: leader ? `in a newer ${facts.kraft ? 'epoch' : 'term'}, ignores ${name(leader)} for` : 'hears no leader for'});
     } else if (why === 'earlier term failed' && before && !before.won) {
       waits.push({node, from: before.at, to: at, words: 'no majority: asks again after'});
     }

@@ -4,7 +4,7 @@
 
 const BAND = 20, ROW = 17;
 const AXIS = 26; // The height of the time axis, with the cursor's grip.
-const MANY = 800; // Above this many arrows, only their density is drawn.
+const MANY = 800; // More messages than this are not drawn one by one.
 const HEIGHTS = {FOLLOWER: 6, ISOLATED: 6, HELD: 10, DOWN: 0, ABSENT: 0};
 const COLOURS = {
   FOLLOWER: 'follower', ISOLATED: 'quiet', HELD: 'quiet', PRECANDIDATE: 'precandidate',
@@ -138,11 +138,12 @@ function drawOutages(scene) {
   drawOutageBar(scene, scene.outage, own, lines.length > 0);
   lines.forEach((line, i) => addLabel(scene, {texts: [line], x: (own[0] + own[1]) / 2, align: 'center', colour: 'bad',
     ys: [size.bars + ASCENT - (lines.length - 1 - i) * LABEL_HEIGHT]}));
-  drawOutagePhases(scene, selected);
+  drawOutagePhases(scene, selected, own[1] - own[0] > 100);
 }
 
-/* Draws the phases of an outage. The last phase is often short, so its label may go beside it. */
-function drawOutagePhases(scene, outage) {
+/* Draws the phases of an outage. The last phase is often short, so its label may go beside it, unless the whole outage
+ * is so narrow that the label would seem to describe all of it. */
+function drawOutagePhases(scene, outage, isWide) {
   const y = scene.size.bars + ROW + 1;
   let from = outage.at;
   outage.parts.forEach(([words, to], i) => {
@@ -154,7 +155,7 @@ function drawOutagePhases(scene, outage) {
     const full = `${long} ${words}`.trim(), label = {texts: [full], ys: [y + 12], colour: 'ink'};
     const inside = {...label, x: (at[0] + at[1]) / 2, align: 'center', within: at, on};
     labelLater(scene, () => placeLabel(scene, inside) ||
-      (i === outage.parts.length - 1 && placeLabel(scene, {...label, x: at[1] + 1, reach: 2})) ||
+      (isWide && i === outage.parts.length - 1 && placeLabel(scene, {...label, x: at[1] + 1, reach: 2})) ||
       (long && placeLabel(scene, {...inside, texts: [long]})));
     scene.hits.push({box: [at[0], y, at[1], y + ROW], say: full});
   });
@@ -320,7 +321,7 @@ function drawWaitBrackets(scene) {
   const {g, ink, run} = scene, {waits} = run, labelledUntil = [];
   for (let i = firstIndexWhere(waits, wait => wait.to >= scene.from); i < waits.length; i++) {
     const {node, from, to, words, silence} = waits[i], at = visibleRange(scene, from, to), y = laneY(scene, node) - 13;
-    if (!at || at[1] - at[0] < 12) continue;
+    if (!at || at[1] - at[0] < 40) continue; // A shorter bracket has no room for a label.
     g.strokeStyle = ink.ask;
     g.lineWidth = 1.2;
     g.beginPath();
@@ -358,9 +359,9 @@ function drawCross(scene, x, y, half, width) {
   g.stroke();
 }
 
-/* Draws a small flag that marks when a new leader begins to serve clients. */
+/* Draws a small flag that marks when a leader begins to work. Kafka's clients talk to brokers, not to that leader. */
 function drawServingFlag(scene, x, y) {
-  const {g} = scene;
+  const {g, run: {facts}} = scene, words = facts.kraft || facts.partitions ? 'active' : 'serves clients';
   fillBox(scene, 'tell', [x - .75, y - 26, 1.5, 16]);
   g.beginPath();
   g.moveTo(x, y - 26);
@@ -368,7 +369,7 @@ function drawServingFlag(scene, x, y) {
   g.lineTo(x, y - 17);
   g.fill();
   occupy(scene, [x, y - 26, x + 11, y - 17]);
-  addLabel(scene, {texts: ['serves clients'], x: x + 12, ys: [y - 17, y - 23], reach: 20, within: [x, Infinity], colour: 'tell'});
+  addLabel(scene, {texts: [words], x: x + 12, ys: [y - 17, y - 23], reach: 20, within: [x, Infinity], colour: 'tell'});
 }
 
 /* Draws a dot at the time of a vote. Its label must touch the dot, or it would seem to belong to another message. */
@@ -561,7 +562,7 @@ function labelArrow(scene, i, labelled) {
   const {run, size} = scene, {records, kinds} = run, sent = records.cause[i];
   const [x1, y1, x2, y2] = arrowEnds(scene, i), words = messageLabels(run, i);
   if (records.kind[i] === kinds.lost) {
-    const why = size.narrow ? [] : [`lost: ${run.facts.words[records.word[i]]}`];
+    const reason = run.facts.words[records.word[i]], why = size.narrow || reason === 'loss' ? [] : [`lost: ${reason}`];
     const link = `lost ${records.node[sent]} ${records.peer[sent]} ${records.word[i]}`;
     if ((!labelled.has(link) || isHighlighted(scene, i)) &&
       placeLabel(scene, {texts: [...why, 'lost'], x: x2 + 6, ys: [y2 + 4], reach: 3, colour: 'no'})) labelled.add(link);
@@ -595,8 +596,8 @@ function visibleArrows(scene, list) {
   return seen;
 }
 
-/* Draws lost heartbeats and data messages as small crosses at the sender. A cross too close to the previous cross of
- * the same link is skipped. */
+/* Draws lost heartbeats and data messages as small crosses at the sender. A cross too close to the previous cross on
+ * the same side of the lane is skipped. */
 function drawLostMessages(scene, seen) {
   const {g, ink, run} = scene, {records} = run, past = new Map();
   g.strokeStyle = ink.no;
@@ -605,9 +606,9 @@ function drawLostMessages(scene, seen) {
   g.beginPath();
   for (const i of seen) {
     const node = records.node[i], peer = records.peer[i], x = timeToX(scene, records.at[records.cause[i]]);
-    const link = node * 65536 + peer, y = laneY(scene, node) + (scene.lanes[peer] > scene.lanes[node] ? 17 : -17);
-    if (x < scene.size.left || x < (past.get(link) ?? -9) + 7) continue;
-    past.set(link, x);
+    const y = laneY(scene, node) + (scene.lanes[peer] > scene.lanes[node] ? 17 : -17);
+    if (x < scene.size.left || x < (past.get(y) ?? -9) + 9) continue;
+    past.set(y, x);
     addCrossToPath(scene, x + 2, y, 2.5);
     scene.hits.push({box: [x - 3, y - 5, x + 7, y + 5], record: i});
   }
@@ -631,7 +632,7 @@ function drawRoutineMessages(scene, seen) {
   g.stroke();
 }
 
-/* Draws a histogram of the messages that each node sends per pixel column. It replaces arrows too dense to read. */
+/* Draws a histogram of the messages that each node sends per pixel column. It replaces lines too dense to read. */
 function drawMessageHistogram(scene, seen) {
   const {run, size} = scene, {records} = run, width = Math.ceil(size.width);
   const counts = new Uint32Array(width * (run.facts.nodes.length + 1));
@@ -647,13 +648,29 @@ function drawMessageHistogram(scene, seen) {
   });
 }
 
-/* Draws the arrows, lost messages and, if enabled, routine messages; too many become a histogram. */
+/* Returns the arrows that can be told apart at this zoom. Almost vertical arrows hide each other, so a view with many of
+ * them gets no arrows, and neither does a burst of them that start close together. */
+function legibleArrows(scene, seen) {
+  const {records, kinds} = scene.run, close = scene.size.span / 75, MOST_IN_VIEW = 40, MOST_IN_BURST = 4, bursts = [];
+  const xOf = i => timeToX(scene, records.at[i]), startOf = i => xOf(records.cause[i]), isLit = i => isHighlighted(scene, i);
+  // No zoom would separate messages that take no time.
+  const isSteep = i => records.kind[i] === kinds.delivered && xOf(i) > startOf(i) && xOf(i) < startOf(i) + close;
+  if (seen.length > MANY || seen.filter(isSteep).length > MOST_IN_VIEW) return seen.filter(isLit);
+  seen.toSorted((a, b) => records.cause[a] - records.cause[b]).forEach((i, k, sorted) => {
+    if (k && startOf(i) - startOf(sorted[k - 1]) < close) bursts.at(-1).push(i);
+    else bursts.push([i]);
+  });
+  return bursts.flatMap(burst => burst.filter(isSteep).length > Math.max(MOST_IN_BURST, burst.length / 3) ? burst.filter(isLit) : burst);
+}
+
+/* Draws the arrows, lost messages and, if enabled, routine messages. */
 function drawMessages(scene) {
-  const {arrows} = scene.run, drawn = visibleArrows(scene, arrows.drawn), NAMED = 150;
-  const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [];
+  const {arrows} = scene.run, seen = visibleArrows(scene, arrows.drawn), drawn = legibleArrows(scene, seen), NAMED = 150;
+  const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [], hidden = seen.length - drawn.length;
   (rest.length > MANY ? drawMessageHistogram : drawRoutineMessages)(scene, rest);
   drawLostMessages(scene, visibleArrows(scene, arrows.lost));
-  if (drawn.length > MANY) return drawMessageHistogram(scene, drawn);
+  if (hidden) addLabel(scene, {texts: [`zoom in to see ${hidden} ${drawn.length ? 'more ' : ''}messages`], align: 'center',
+    x: scene.size.left + scene.size.span / 2, ys: [scene.size.height - 4], colour: 'faint'}, FIRST);
   for (const i of drawn) if (!isHighlighted(scene, i)) drawArrow(scene, i);
   for (const i of drawn) if (isHighlighted(scene, i)) drawArrow(scene, i);
   const labelled = new Set(), first = drawn.map(i => [labelPriority(scene, i), i]);

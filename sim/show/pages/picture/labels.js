@@ -146,7 +146,7 @@ function drawLabelledBar(scene, words, [from, y, to, bottom], room, colours) {
   const EDGE = 3, THIN = 3, width = labelWidth(scene.g, words) + 2, end = Math.max(to, from + EDGE);
   const inside = from + EDGE + width <= Math.min(to, room[1]), after = end + width <= room[1], before = from - width >= room[0];
   // Above a mere tick, the label would seem to belong to the next bar.
-  const above = !inside && !after && !before && room[0] + width <= room[1] && (to - from >= 20 || room[1] === scene.size.width);
+  const above = !inside && !after && !before && room[0] + width <= room[1] && to - from >= 20;
   const top = above ? bottom - THIN + 1 : y, height = above ? THIN : bottom - y;
   const bar = fillBox(scene, above ? colours.thin : colours.bar, [from, top, to - from, height]);
   if (colours.edge) fillBox(scene, colours.edge, [from, top, EDGE, height]);

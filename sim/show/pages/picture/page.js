@@ -257,19 +257,29 @@ function showPeriods(scene, periods) {
   showTimeRange(scene, Math.max(0, scale.time(from - margin)), Math.min(facts.end, scale.time(to + margin)), false);
 }
 
+/* Nothing went wrong, so this shows what followed the start-up: faults, nodes that joined, and the partitions' leaders. */
+function showCalmRun(scene, startup) {
+  const {faults, nodes, looks, end} = scene.run.facts;
+  const joins = nodes.map(({lane}) => lane.find(([, look]) => looks[look] !== 'ABSENT'));
+  const changes = [...joins, ...partitionRows(scene).map(row => row.changes[0])].filter(Boolean).map(([at]) => ({at, end}));
+  const later = [...changes, ...faults].filter(({at}) => at > startup.end);
+  if (!later.length) return;
+  showPeriods(scene, [startup, ...later]);
+  $('which').textContent = 'no outage after start-up';
+  setCursor(scene, faults.at(-1)?.at > startup.end ? faults.at(-1).at : end);
+}
+
 /* Chooses the first view. Real logs have no subject, and show their longest outage or all events of their brokers. */
 function showOpeningView(scene) {
-  const {facts} = scene.run, {outages, faults} = facts;
+  const {facts} = scene.run, {outages} = facts;
   if (facts.subject) showSubject(scene);
   else showOutage(scene, longestOutageIndex(facts), false);
   const shown = outages[scene.outage], further = !facts.focus && facts.subject && outages[furtherOutageIndex(scene)];
   if (shown.story) showPeriods(scene, brokerEvents(facts));
   else if (further) showPeriods(scene, [shown, further]);
-  else if (facts.subject && !facts.focus && hasPassed(facts) && outages.length === 1 && shown.end !== null && faults.at(-1)?.at > shown.end) {
-    showPeriods(scene, [shown, ...faults]); // Nothing went wrong, so show what the scenario did.
-    $('which').textContent = 'no outage after start-up';
-    setCursor(scene, faults.at(-1).at);
-  }
+  else if (facts.subject && !facts.focus && hasPassed(facts) && outages.length === 1 && shown.end !== null) showCalmRun(scene, shown);
+  // Nothing has happened at time 0, and etcd has yet to shorten its first timeouts.
+  if (facts.subject && !inPlayground && !scene.cursor) setCursor(scene, outages[0].end ?? facts.end);
 }
 
 /* Moves the time cursor to `time`, and shows the outage that contains that time, if any. */
@@ -513,7 +523,7 @@ function showVerdictAndResults({facts}) {
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
   if (facts.faults.length && facts.faults.every(({harmless}) => harmless)) $('head').querySelector('.faults')?.replaceChildren('actions');
   $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(makeResultTile));
-  $('findings').textContent = withoutLineNumbers(facts.findings);
+  $('findings').textContent = withoutLineNumbers(facts.findings).replaceAll('`', '');
   $('findings').hidden = !facts.findings;
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;
@@ -587,11 +597,14 @@ function listenToDisplayChanges(scene) {
 }
 
 /* Returns the indexes of the trace events that are drawn in the lanes: marks, client commands and log lines. */
-function findMarks({records, kinds}) {
+function findMarks({facts, records, kinds}) {
   const COMMANDS = [kinds.proposed, kinds.proposal_dropped], marks = [], commands = [], logged = [];
   const marked = ['campaign', 'voted', 'became_leader', 'crashed', 'started', 'paused', 'resumed',
     'serving', 'disconnected', 'action_begin', 'action_end'].map(name => kinds[name]);
+  // A leader may seem to work when a fault ends, although the outage turns out to go on.
+  const isInOutage = time => facts.outages.some(({at, end, partitions, story}) => !partitions && !story && at < time && time < end);
   for (let i = 0; i < records.count; i++) {
+    if (records.kind[i] === kinds.serving && records.node[i] && isInOutage(records.at[i])) continue;
     if (marked.includes(records.kind[i]) || records.flags[i] & EVIDENCE) marks.push(i);
     if (COMMANDS.includes(records.kind[i])) commands.push(i);
     if (records.kind[i] === kinds.user_log) logged.push(i);

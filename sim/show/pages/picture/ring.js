@@ -87,15 +87,18 @@ function makeRing(svg, {nodes}, pick) {
  * of the link, so that messages in opposite directions do not overlap. */
 function messagePosition(ring, from, to, part) {
   const a = ring.places[from], b = ring.places[to], length = Math.hypot(b[0] - a[0], b[1] - a[1]) || 1;
-  const rim = Math.min(.5, ring.size / length), [x, y] = pointBetween(a, b, rim + part * (1 - 2 * rim));
+  const rim = Math.min(.5, (ring.size + 9) / length), [x, y] = pointBetween(a, b, rim + part * (1 - 2 * rim));
   return [x - 4 * (b[1] - a[1]) / length, y + 4 * (b[0] - a[0]) / length];
 }
 
-/* Draws the last 200 of the messages in flight as dots on their links, replacing the previous dots. */
+/* Draws the last 200 of the messages in flight as dots on their links, replacing the previous dots. In a crowd, a dot
+ * that would cover another is left out. */
 function showMessages(ring, run, messages) {
-  const MOST = 200, {records} = run;
-  ring.messages.replaceChildren(...messages.slice(-MOST).map(({sent, part}) => {
+  const MOST = 200, CROWD = 30, {records} = run, taken = [];
+  ring.messages.replaceChildren(...messages.slice(-MOST).flatMap(({sent, part}) => {
     const [cx, cy] = messagePosition(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
+    if (messages.length > CROWD && taken.some(([x, y]) => Math.hypot(x - cx, y - cy) < 13)) return [];
+    taken.push([cx, cy]);
     const colour = arrow ? messageColour(run, sent) : entryDeliveredBy(run, sent) ? 'tell' : null;
     const dot = svgElement('circle', {cx, cy, r: colour ? 6.5 : 5, class: colour ?? 'quiet'});
     dot.onpointerdown = () => ring.pick(messageTarget(run, sent)); // A moving dot is replaced before a click ends.

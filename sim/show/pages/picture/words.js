@@ -67,10 +67,10 @@ function stateBarLabels(run, look, term, campaign) {
   const controller = run.facts.partitions?.controller;
   switch (look) {
   case 'LEADER':
-    return controller ? [`controller (leads ${TERM} ${term})`, 'controller', 'C'] : [`leads ${TERM} ${term}`, 'leads', 'L'];
+    return controller ? [`controller (leads ${TERM} ${term})`, 'controller', 'leads'] : [`leads ${TERM} ${term}`, 'leads'];
   case 'CUT_LEADER':
     return [`believes that it leads ${TERM} ${term}, but no majority follows`,
-      `still believes that it leads ${TERM} ${term}`, 'believes that it leads', 'leads?'];
+      `still believes that it leads ${TERM} ${term}`, 'believes that it leads', 'no majority'];
   case 'CANDIDATE':
   case 'PRECANDIDATE': return campaign ? campaignLabels(run, campaign) : [];
   case 'HELD': return ['blocked'];
