@@ -159,7 +159,7 @@ static bool worsens(const struct advice *advice, const struct row *row, enum fig
 static void note_figures(const struct advice *advice, struct row *row)
 {
     struct strs worse = {0};
-    if (worsens(advice, row, FIGURE_MEASURE))
+    if (worsens_measure(&advice->trials, advice->before, &row->fix.variant))
         strs_add(&worse, measure_title(&advice->trials.goal.measure, &advice->scenario));
     if (worsens(advice, row, FIGURE_WAIT))
         strs_add_once(&worse, "longest wait");

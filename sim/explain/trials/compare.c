@@ -113,6 +113,18 @@ bool cuts_problem(const struct trials *trials, const struct trial_variant *befor
            clearly_cuts(trials, before, after, FIGURE_PROBLEM);
 }
 
+bool worsens_measure(const struct trials *trials, const struct trial_variant *before,
+                     const struct trial_variant *after)
+{
+    const struct goal *goal = &trials->goal;
+    const struct score *was = median_run(goal, before, FIGURE_MEASURE);
+    const struct score *is = median_run(goal, after, FIGURE_MEASURE);
+    const struct paired paired = pair_up(trials, before, after, FIGURE_MEASURE);
+    return clearly_cuts(trials, after, before, FIGURE_MEASURE) ||
+           (was && is && paired.losses > paired.wins &&
+            amount_of(goal, was, FIGURE_MEASURE) < amount_of(goal, is, FIGURE_MEASURE) / 4 * 3);
+}
+
 bool clearly_helps(const struct trials *trials, const struct trial_variant *before,
                    const struct trial_variant *after)
 {
