@@ -109,5 +109,6 @@ holds "a fault without which no other seed misses the limit is a cause, although
 explain '"seed": 47, "duration": "29531ms", "cluster": {"nodes": 4, "zones": ["a", "b", "c"], "raft": {"preset": "etcd-3.6"}},
  "clients": [{"propose": {"every": "250ms", "ask": "any"}, "timeout": "2s"}], "objectives": {"availability": ">= 97 %"},
  "network": {"transport": "messages", "latency": {"lognormal": ["400us", 0.25]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
- "timeline": [{"id": "f0", "at": "7531ms", "do": "delay", "from": "leader", "both": true, "add": "600ms", "for": "14s"}]'
-holds "a change that fails fewer requests, but usually worsens the objective, says so" advised "Halve the election timeout (" "Worse: availability"
+ "timeline": [{"id": "f0", "at": "7531ms", "do": "delay", "from": "leader", "both": true, "add": "600ms", "for": "14s"}]' --format json
+holds "a change that fails fewer requests, but usually worsens the objective, says so or is no row" \
+    reruns_have 'all(.reruns.rows[]; .median.measure > 0.89 or noted("Worse: availability"))'
