@@ -10,7 +10,7 @@
 #include "sim/show/amounts.h"
 #include "sim/show/names.h"
 
-enum { NAMED_MAX = 3, NAMES_WIDTH = 24 };
+enum { NAMED_MAX = 3, NAMED_ON_PAGE_MAX = 10, NAMES_WIDTH = 24 };
 
 /* ---- sizes ---- */
 
@@ -218,20 +218,35 @@ static bool is_fault(const struct item *item)
     return !action_does(item->action, EFFECTS_CHOOSING_LEADER | EFFECT(PROPOSES) | EFFECT(HEALS));
 }
 
-const char *planned_faults_text(const struct scenario *scenario)
+/* Writes out `most` actions, and counts the others. */
+static const char *actions_text(const struct scenario *scenario, size_t most, bool with_kinds)
 {
     uint32_t faults_left = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++)
         faults_left += is_fault(&scenario->items[i]);
-    struct strs named = {0};
-    for (uint32_t i = 0; i < scenario->item_count && named.count < NAMED_MAX; i++) {
+    struct strs named = {0}, kinds = {0};
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (is_fault(item) || named.count + faults_left < NAMED_MAX)
+        if (named.count + (is_fault(item) ? 0 : faults_left) < most)
             strs_add(&named, planned_action_text(scenario, item));
+        else if (with_kinds)
+            strs_add_once(&kinds, item->action->name);
         faults_left -= is_fault(item);
     }
     size_t more = scenario->item_count - named.count;
-    strs_add(&named, IF(more, "and %s", str_counted(more, "more action")));
+    strs_add(&named, IF(more, "and %s%s", str_counted(more, "more action"),
+                        IF(kinds.count, " (%s)", strs_join(kinds, ", "))));
     const char *all = JOIN("; ", host_faults_text(scenario), strs_join(named, "; "));
     return *all ? all : "none scheduled";
+}
+
+const char *planned_faults_text(const struct scenario *scenario)
+{
+    return actions_text(scenario, NAMED_MAX, false);
+}
+
+const char *planned_faults_page_text(const struct scenario *scenario)
+{
+    bool all_fit = scenario->item_count <= NAMED_ON_PAGE_MAX;
+    return actions_text(scenario, all_fit ? NAMED_ON_PAGE_MAX : NAMED_MAX, true);
 }

@@ -14,5 +14,7 @@ const char *planned_action_text(const struct scenario *scenario, const struct it
 /* Names up to three actions, and counts the rest: "crash leader at 5 s for 10 s; and 2 more".
  * Faults are preferred to repairs and requests. */
 const char *planned_faults_text(const struct scenario *scenario);
+/* A page has room for up to ten actions. If there are more, it names the kinds of the rest. */
+const char *planned_faults_page_text(const struct scenario *scenario);
 
 #endif

@@ -129,6 +129,7 @@ static void add_what_ran(const struct head *head, enum doc_format format, struct
         ADD_ROW(rows, NULL, scenario ? scenario_subject(scenario, head->ran, format) : head->ran);
         return;
     }
+    ADD_ROW(rows, "meaning", subject_meaning(&head->judgement.subject, scenario));
     const struct setup setup = describe_setup(scenario);
     ADD_ROW(rows, "system",
             str("%s, simulated%s", describe_system_and_size(scenario),
@@ -150,7 +151,9 @@ static struct rows list_rows(const struct head *head, size_t shown, enum doc_for
         ADD_ROW(&rows, "metric", check_meaning(check));
     add_what_ran(head, format, &rows);
     if (head->faults_of)
-        ADD_ROW(&rows, "faults", planned_faults_text(head->faults_of));
+        ADD_ROW(&rows, "faults",
+                format == DOC_HTML ? planned_faults_page_text(head->faults_of)
+                                   : planned_faults_text(head->faults_of));
     const struct strs changes = strs_first(head->changes, CHANGES_MAX);
     for (size_t i = 0; with_changes && i < changes.count; i++)
         ADD_ROW(&rows, "change", changes.items[i]);

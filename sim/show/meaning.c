@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/metric.h"
 
 const char *check_meaning(const struct expectation *check)
@@ -19,4 +21,19 @@ const char *check_meaning(const struct expectation *check)
     if (ref.startup) /* the help describes a failover */
         return "measured on the first election";
     return str("%.*s", (int)strcspn(ref.metric->help, ";"), ref.metric->help);
+}
+
+const char *subject_meaning(const struct subject *subject, const struct scenario *scenario)
+{
+    const struct invariant *rule = subject->rule ? invariant_find(subject->rule) : NULL;
+    if (rule)
+        return str("the rule %s: %s", rule->name, rule->help);
+    if (harms_have(subject->harms, HARM_term_churn))
+        return str("term churn: %.*s", (int)strcspn(harm_at(HARM_term_churn)->help, "."),
+                   harm_at(HARM_term_churn)->help);
+    return IF(subject->harms & (HARM_BIT(long_outage) | HARM_BIT(client_outage)),
+              "a long time: longer than an ordinary failover%s (up to %s with these timeouts), or "
+              "four or more shorter outages that take over a tenth of the time",
+              IF(scenario->layout.partition_count, " of a partition"),
+              str_span(scenario_ordinary_failover_max_ns(scenario)));
 }

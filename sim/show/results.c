@@ -389,7 +389,9 @@ const struct leader_results *results_leaders_of(const struct results *results,
     for (uint32_t i = 0; i < results->partitions.cause_count; i++)
         if (cause == &results->partitions.failover[i])
             return &results->partitions;
-    return !cause && results->partitions.unconverged ? &results->partitions : &results->raft;
+    /* A few partitions that never got a leader must not hide the cold starts of all other runs. */
+    bool is_usual = 2 * results->partitions.unconverged > results->runs;
+    return !cause && is_usual ? &results->partitions : &results->raft;
 }
 
 const struct result_times *results_convergence_of(const struct results *results,
@@ -464,7 +466,10 @@ static const char *convergence_caption(const struct results *results)
     const char *elections =
         times.count ? str("%s%s", IF(!cause, "cold start: "), per_run_caption(&times))
                     : IF(!leaders->unconverged, "the leader resumed without an election");
-    return JOIN("; ", elections, unconverged_count(leaders));
+    const char *of_partitions =
+        cause || leaders == &results->partitions ? "" : unconverged_count(&results->partitions);
+    return JOIN("; ", elections, unconverged_count(leaders),
+                IF(*of_partitions, "partitions: %s", of_partitions));
 }
 
 static const char *churn_caption(const struct results *results)

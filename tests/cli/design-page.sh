@@ -42,6 +42,12 @@ expect "designs that differ in several ways get a page" 0 designs --preset kraft
     --brokers 4 --replicas 2 --min-isr 1 --only crash --runs 1 --out "$folder/several"
 holds "  whose findings name all that differs" page_has several/index.html "differ in their brokers, replicas and min ISR, so"
 
+designs --preset mongodb --nodes 3 --nodes 5 --only one-way,hung-disk --runs 1 >"$folder/out"
+holds "a caveat is no headline" eval '! head -n 1 "$folder/out" | grep -q "This verdict"'
+tells "  and a larger design is useless only for the chosen faults" "Of the chosen faults, 5 nodes survives no more than 3 nodes"
+designs --preset etcd-3.6 --nodes 3 --nodes 5 --only loss,rolling-restart --runs 1 >"$folder/out"
+tells "the only row of a table is not for other faults" "the worst of 2 faults"
+
 expect "designs with untested faults get a page" 0 designs --preset rabbitmq --zones us,eu,ap --nodes 2+2+1 --nodes 2+1 \
     --only crash,pause,maintenance,site:us --runs 1 --out "$folder/gaps"
 holds "  which says first how many faults have results" page_has gaps/index.html "<p>There are results for 3 of 4 faults"

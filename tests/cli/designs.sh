@@ -22,7 +22,7 @@ holds "  a cut stops the clients of one site, or of both halves of 2+2" row_is c
 holds "  the verdict is the trade-off, and no design is best" json_has '.schema == "raftsim-designs/1" and .best == null and
     [.verdict[0, 2, 3]] == ["1+1+1 is the smallest design that survives the loss of any site.",
         "2+2+1 also survives two nodes down, and needs two more machines.",
-        "2+2 survives nothing that 2+1 does not, and needs one more machine."]'
+        "Of the chosen faults, 2+2 survives no more than 2+1, and needs one more machine."]'
 holds "  and it says that faults were left out" json_has '.verdict[1] == "This verdict covers only the chosen faults."'
 holds "  similar faults share a row" json_has '.folded_rows[0].title == "the leader fails (2 ways)"'
 holds "  the summary has the table in Markdown" grep -qF '| two nodes fail | DOWN |' "$folder/summary.md"

@@ -46,8 +46,25 @@ page study compare scenarios/new-address.json --matrix network.loss=1%,2% --runs
 tells "a study says what A is" "A, the original scenario (network.loss: not set)"
 tells "  and that the limit of a long outage varies" "depends on the row's own timeouts"
 
+page renamed report scenarios/servers-renamed.json --matrix network.rtt=5ms,400ms --runs 1
+tells "a page lists the crashes that follow three other actions" "add-node n6 at 14 s; crash"
+tells "  and says how long a long time is" "a long time: longer than an ordinary failover (up to 27 s"
+tells "  and names an axis in words" "longest outage, median of the runs (s)"
+
+page electors compare scenarios/incidents/i8-three-electors.json --set network.loss=3% --runs 11
+tells "a page states the safety rule that was violated" "the rule read-never-lost: every later leader has"
+holds "  a few elections that did not converge are not 'never'" lacks "B: never"
+tells "  but are counted" "partitions: 1 election did not converge"
+tells "  and a chart's title does not begin with the warning" "simulated" "; a safety rule was violated"
+
+page lossy compare scenarios/library/restarts-without-writes.json --set network.loss=3% --runs 20
+tells "failed requests are drawn as a percentage, and are the worst client's" "Failed requests (worst client)" "mean share (%)"
+holds "  the table has the elections that the card has" eval '! says_like "after leader loss  *none  *none"'
+
 page stalls test --preset vault --nodes 3 --only slow-disk --runs 1
 holds "a sum of short outages is called a total" says_like "is the total of [0-9]* outages, of which the longest lasted"
+page bounded test --preset mongodb --only crash --runs 1
+tells "a wait that is a lower bound in the table is one in the chart" "leader crashes: at least"
 
 page idle compare scenarios/new-address.json --set cluster.raft.check_quorum=true --runs 2
 tells "a change that no run exercised still gets its result" "A and B give identical runs, with a median failover of"

@@ -38,7 +38,8 @@ holds "  and dashes the curve that lies on top" grep -q 'with lines .* dt (' "$f
 page report "$folder/raft.json" --runs 3 --objective 'failover_ms<=9s' --objective 'client.wait_ms<=100ms'
 holds "a missed objective opens the report" opens_with verdict 'client wait per run (' '100ms: missed'
 page report "$folder/raft.json" --runs 3 --set 'expect={"terms.begun": "<= 1"}'
-holds "a failed check with one value is a sentence" states_one_value 'terms.begun was 2' 'terms.begun per run' 'limit <= 1' 'p50 2'
+holds "a failed check with one value is a sentence" states_one_value 'terms.begun was 2' 'terms per run' 'limit <= 1' 'p50 2'
+holds "  whose metric the head explains, without repeating its name" grep -qF '<dt>metric</dt> <dd>terms in which' "$folder/page/index.html"
 holds "  and has the first card" grep -qzP '(?s)class="tiles".{1,80}Check.{1,80}terms.begun.{1,80}3 of 3 runs' "$folder/page/index.html"
 page report "$folder/raft.json" --runs 3 --set 'sweep.expect={"failover.total_ms.count": "<= 1"}'
 holds "a limit on a count is not drawn among times" states_one_value 'failover.total_ms.count' boxxyerror 'limit <= 1'
@@ -46,14 +47,14 @@ page report "$folder/raft.json" --runs 2 --set cluster.nodes=2 --set 'expect={"f
 holds "the length of an unfinished failover is marked as a lower bound" states_one_value 'or more if it had not ended' 'max at least'
 # Records come at random times, so the runs lose different numbers. Nearly equal numbers would get a sentence instead.
 page report "$folder/kafka.json" --runs 2 --set 'clients[0].produce.every={"exponential": "200ms"}'
-holds "lost records open the report" opens_with verdict 'data.lost per run'
+holds "lost records open the report" opens_with verdict 'lost writes per run'
 holds "  whose chart of epochs names the controller" grep -q 'over time: controller' "$folder/page/terms.gp"
 page report "$folder/kafka.json" --runs 2 --set cluster.raft.preset=chronik --set elector.rules=chronik-2.2.3 \
     --set 'timeline=[]' --set 'clients=[]' --set duration=90s
-holds "churn of partitions is not drawn as Raft's" states_one_value 'that the controller decided: ' 'partition.elections per run'
+holds "churn of partitions is not drawn as Raft's" states_one_value 'that the controller decided: ' 'partition elections per run'
 page report "$folder/kafka.json" --runs 2 --set 'clients[0].produce.acks=all' --set duration=60s --set 'topics[0].unclean_leader_election=true' \
     --set cluster.raft.pre_vote=false --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:orders/0", "for": "35s"}]'
-holds "nor is a partition's outage" states_one_value 'its leader waited for followers: ' 'partition.longest_outage per run (s)'
+holds "nor is a partition's outage" states_one_value 'its leader waited for followers: ' 'longest outage of a partition per run (s)'
 holds "  and the head names the risky settings" grep -qz 'no pre-vote;.*unclean elections for' "$folder/page/index.html"
 
 "$program" baseline save "$folder/raft.json" --runs 30 >"$folder/out"

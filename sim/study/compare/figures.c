@@ -68,11 +68,18 @@ static struct result_summary summarise_statistic(const struct comparison *c,
     const struct metric *metric =
         c->runs->metrics[c->by_outages ? c->outages : c->metric].ref.metric;
     bool is_time = metric->unit == UNIT_MS;
-    struct result_summary summary = {
-        is_time && !c->by_outages ? SUMMARY_OF_TIMES : SUMMARY_OF_AMOUNT, .unit = "value",
-        .is_time = is_time, .values = {change->a, change->b}, .result = rating_name(c->verdict)};
+    struct result_summary summary = {is_time && !c->by_outages ? SUMMARY_OF_TIMES
+                                                               : SUMMARY_OF_AMOUNT,
+                                     .unit = is_time ? "time" : "value",
+                                     .is_time = is_time,
+                                     .is_share = metric->unit == UNIT_FRACTION,
+                                     .values = {change->a, change->b},
+                                     .result = rating_name(c->verdict)};
     if (c->by_outages) {
         summary.title = "time without a leader per run";
+    } else if (c->tolerance.of_failures) {
+        summary.title = "failed requests (worst client)";
+        summary.unit = "mean share";
     } else {
         const char *name = c->runs->metrics[c->metric].name;
         const char *title = c->tolerance.title ? c->tolerance.title : name;

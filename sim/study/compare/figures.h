@@ -11,7 +11,7 @@ struct result_summary {
     enum { SUMMARY_OF_TIMES, SUMMARY_OF_AMOUNT, SUMMARY_OF_OBJECTIVE } kind;
     const char *title;
     const char *unit; /* label for a chart axis */
-    bool is_time;
+    bool is_time, is_share;
     struct value values[2];
     const char *texts[2];
     const char *result;  /* the verdict, such as "better" or "missed" */

@@ -56,8 +56,8 @@ static const char *leader_kind_label(const struct side_by_side *table, bool part
 }
 
 /* Adds the convergence times of the partition leaders or of the Raft leader, for their slowest
- * cause. Further rows count how often the same leader resumed and how often there was no
- * convergence, if either happened. */
+ * cause if it led to an election. Further rows count how often the same leader resumed and how
+ * often there was no convergence, if either happened. */
 static void add_convergence_rows(struct side_by_side *table, bool partitions)
 {
     const struct leader_results *sides[2] = {leader_results_of(table, 0, partitions),
@@ -66,7 +66,8 @@ static void add_convergence_rows(struct side_by_side *table, bool partitions)
     const char *when = both_cold ? "cold start" : "after leader loss", *times[2];
     for (int side = 0; side < 2; side++) {
         bool unlike = !partitions && !both_cold && table->sides[side]->only_cold_starts;
-        bool by_cause = sides[side]->cause_count && (partitions || !both_cold);
+        bool by_cause = sides[side]->cause_count && sides[side]->failover->convergence.count &&
+                        (partitions || !both_cold);
         times[side] = times_text(unlike     ? NULL
                                  : by_cause ? &sides[side]->failover->convergence
                                             : &sides[side]->convergence,

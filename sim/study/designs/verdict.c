@@ -463,6 +463,11 @@ static const char *describe_gains(const struct ranking *ranking, size_t design)
                strs_and(gains), describe_machines(all, design, base));
 }
 
+static bool leaves_out_faults(const struct design_comparison *all)
+{
+    return all->request.selection->only.count || all->request.selection->skip.count;
+}
+
 static const char *describe_waste(const struct ranking *ranking, size_t design)
 {
     const struct design_comparison *all = ranking->all;
@@ -471,7 +476,8 @@ static const char *describe_waste(const struct ranking *ranking, size_t design)
     if (other == design || !adds_machines)
         return IF(other != design && covers(all, design, other),
                   "%s survives the same faults as %s.", name_of(all, design), name_of(all, other));
-    return str("%s survives nothing that %s does not, and needs %s.", name_of(all, design),
+    return str("%s%s survives no more than %s, and needs %s.",
+               IF(leaves_out_faults(all), "Of the chosen faults, "), name_of(all, design),
                name_of(all, other), describe_machines(all, design, other));
 }
 
@@ -561,8 +567,8 @@ static const char *choose_best(struct design_comparison *all, const struct ranki
         return "The designs differ by less than 20 % in every row.";
     if (names.count > 1)
         return str("%s are alike, and in no row 20 %% worse than the others.", strs_and(names));
-    return IF(names.count, "%s is best: in no row is it 20 %% worse than another design.",
-              *names.items);
+    return IF(names.count, "%s is best%s: in no row is it 20 %% worse than another design.",
+              *names.items, IF(leaves_out_faults(all), " for these faults"));
 }
 
 static const char *describe_uncovered_faults(const struct design_comparison *all)
@@ -651,9 +657,10 @@ void judge_designs(struct design_comparison *all)
     for (size_t i = 0; i < all->count; i++)
         strs_add(&all->verdict, describe_data_loss(all, ranking.order[i]));
     strs_add(&all->verdict, describe_one_site_writes(&ranking));
-    if (ranking.goal != GOAL_CHOSEN &&
-        (all->request.selection->only.count || all->request.selection->skip.count))
-        strs_add(&all->verdict, "This verdict covers only the chosen faults.");
+    /* The first sentence is the headline, so this caveat waits until there is one. */
+    const char *caveat = IF(ranking.goal != GOAL_CHOSEN && leaves_out_faults(all),
+                            "This verdict covers only the chosen faults.");
+    strs_add(&all->verdict, all->verdict.count ? caveat : "");
     for (size_t part = 0; part < countof(parts); part++)
         for (size_t i = 0; i < all->count; i++)
             strs_add(&all->verdict, parts[part](&ranking, ranking.order[i]));
@@ -661,6 +668,7 @@ void judge_designs(struct design_comparison *all)
     strs_add(&all->verdict, describe_latency(&ranking));
     if (all->count > 1)
         strs_add(&all->verdict, choose_best(all, &ranking));
+    strs_add_once(&all->verdict, caveat);
 }
 
 enum verdict designs_gate(const struct design_comparison *all)

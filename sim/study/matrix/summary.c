@@ -253,7 +253,7 @@ static const char *describe_lack_of_effect(const struct matrix *matrix, uint32_t
         return str("%s shows no clear change with %s.", matrix->main_metric->title, title);
     if (rating == RATING_SAME)
         return str("No result changes clearly with %s.", title);
-    return str("No time changes clearly with %s, but the verdict does.", title);
+    return str("No time changes clearly with %s, but harms or failures do.", title);
 }
 
 /* Returns the range of the main metric over all combinations, such as
