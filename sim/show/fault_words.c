@@ -92,7 +92,7 @@ static const char *target_text(const struct scenario *scenario, const struct tar
         return JOIN(" ", nodes_or_zone_text(scenario, &target->nodes),
                     IF(target->kind == TARGET_EACH, "in turn"));
     if (target->kind == TARGET_SAME_AS)
-        return str("same-as:%s", str_escaped(scenario->items[target->item].id));
+        return str("the target of the %s", scenario->items[target->item].action->name);
     if (target->kind == TARGET_LEADER && scenario_is_kraft(scenario))
         return "controller";
     for (size_t i = 0; i < partition_role_count(); i++)

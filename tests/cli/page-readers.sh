@@ -55,7 +55,8 @@ page electors compare scenarios/incidents/i8-three-electors.json --set network.l
 tells "a page states the safety rule that was violated" "the rule read-never-lost: every later leader has"
 holds "  a few elections that did not converge are not 'never'" lacks "B: never"
 tells "  but are counted" "partitions: 1 election did not converge"
-tells "  and a chart's title does not begin with the warning" "simulated" "; a safety rule was violated"
+holds "  a chart's title does not begin with the warning" lacks "violated: i8"
+holds "  and the scenario is described above the verdict" says_like "$(jq -r '.description[:30]' scenarios/incidents/i8-three-electors.json).* A: unchanged.* FAIL"
 
 page lossy compare scenarios/library/restarts-without-writes.json --set network.loss=3% --runs 20
 tells "failed requests are drawn as a percentage, and are the worst client's" "Failed requests (worst client)" "mean share (%)"
@@ -65,6 +66,9 @@ page stalls test --preset vault --nodes 3 --only slow-disk --runs 1
 holds "a sum of short outages is called a total" says_like "is the total of [0-9]* outages, of which the longest lasted"
 page bounded test --preset mongodb --only crash --runs 1
 tells "a wait that is a lower bound in the table is one in the chart" "leader crashes: at least"
+page dead report scenarios/library/transfer-to-a-dead-node.json --matrix network.loss=0,2% --runs 1
+tells "a page names a target by its action, not by its id" "transfer to the target of the crash"
+holds "  and has no chart of curves that are all one line" lacks "failover distribution"
 
 page idle compare scenarios/new-address.json --set cluster.raft.check_quorum=true --runs 2
 tells "a change that no run exercised still gets its result" "A and B give identical runs, with a median failover of"
