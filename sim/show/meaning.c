@@ -29,8 +29,8 @@ const char *subject_meaning(const struct subject *subject, const struct scenario
     if (rule)
         return str("the rule %s: %s", rule->name, rule->help);
     if (harms_have(subject->harms, HARM_term_churn))
-        return str("term churn: %.*s", (int)strcspn(harm_at(HARM_term_churn)->help, "."),
-                   harm_at(HARM_term_churn)->help);
+        return "term churn: 4 unnecessary elections within an hour, or 10 terms within 30 "
+               "election timeouts";
     return IF(subject->harms & (HARM_BIT(long_outage) | HARM_BIT(client_outage)),
               "a long time: longer than an ordinary failover%s (up to %s with these timeouts), or "
               "four or more shorter outages that take over a tenth of the time",

@@ -28,7 +28,7 @@ holds "the files of its curves are still written" eval 'test -s "$folder"/churn/
 expect "with shorter timeouts, the churn is a harm" 0 "$program" compare "$folder/rejoin.json" --both cluster.raft.preset=paper \
     --both cluster.raft.pre_vote=true --set cluster.raft.pre_vote=false --runs 20 --out "$folder/harm"
 read_page harm
-holds "the chart counts terms, since all runs of B have the harm and none of A" grep -q 'x: terms.begun' "$folder"/harm/*-verdict.dat
+holds "the chart counts terms, since all runs of B have the harm and none of A" grep -q 'x: terms, median' "$folder"/harm/*-verdict.dat
 tells "the first card has the harm, and a run shows it" "Harm term churn A: 0 of 20 runs B: 20 of 20 runs" "A run under B that shows"
 
 expect "a report misses a limit on a count that every run shares" 1 \

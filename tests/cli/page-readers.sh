@@ -55,6 +55,7 @@ page electors compare scenarios/incidents/i8-three-electors.json --set network.l
 tells "a page states the safety rule that was violated" "the rule read-never-lost: every later leader has"
 holds "  a few elections that did not converge are not 'never'" lacks "B: never"
 tells "  but are counted" "partitions: 1 election did not converge"
+holds "  a run in which no request ended has no panel of requests" lacks "Requests sent per second"
 holds "  a chart's title does not begin with the warning" lacks "violated: i8"
 holds "  and the scenario is described above the verdict" says_like "$(jq -r '.description[:30]' scenarios/incidents/i8-three-electors.json).* A: unchanged.* FAIL"
 
@@ -69,6 +70,9 @@ tells "a wait that is a lower bound in the table is one in the chart" "leader cr
 page dead report scenarios/library/transfer-to-a-dead-node.json --matrix network.loss=0,2% --runs 1
 tells "a page names a target by its action, not by its id" "transfer to the target of the crash"
 holds "  and has no chart of curves that are all one line" lacks "failover distribution"
+
+page stuck compare scenarios/incidents/i3-no-loop.json --set network.rtt=40ms --runs 20
+tells "the bars of a long outage are the controller's if it was the longer" "longest outage, median of the runs (s)"
 
 page idle compare scenarios/new-address.json --set cluster.raft.check_quorum=true --runs 2
 tells "a change that no run exercised still gets its result" "A and B give identical runs, with a median failover of"

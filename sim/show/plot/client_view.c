@@ -257,9 +257,19 @@ static const char *summary_text(struct results results)
     return clients_text(&results);
 }
 
+/* A run that stops early may have only requests that are still under way. */
+static bool has_requests_to_draw(const struct request_columns *columns)
+{
+    for (uint32_t i = 0; i < columns->count; i++)
+        for (size_t k = 0; k < countof(stack); k++)
+            if (columns->items[i].counts[stack[k].id])
+                return true;
+    return false;
+}
+
 struct client_view lay_out_client_view(const struct run *run, const struct request_columns *columns)
 {
-    if (!columns->count)
+    if (!has_requests_to_draw(columns))
         return (struct client_view){0};
     struct layout layout = {run, columns, .results = results_of_run(run)};
     layout.view.summary = summary_text(layout.results);
