@@ -105,10 +105,3 @@ explain '"seed": 55, "duration": "25s", "cluster": {"nodes": 3, "raft": {"preset
  "timeline": [{"at": "12s", "do": "loss", "from": "n2", "both": true, "probability": "40%", "for": "5s"},
               {"at": "14s", "do": "flap", "node": "follower", "down": "3s", "up": "5s", "for": "10s"}]'
 holds "a fault without which no other seed misses the limit is a cause, although this seed still does" blamed "link failure"
-
-explain '"seed": 47, "duration": "29531ms", "cluster": {"nodes": 4, "zones": ["a", "b", "c"], "raft": {"preset": "etcd-3.6"}},
- "clients": [{"propose": {"every": "250ms", "ask": "any"}, "timeout": "2s"}], "objectives": {"availability": ">= 97 %"},
- "network": {"transport": "messages", "latency": {"lognormal": ["400us", 0.25]}}, "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
- "timeline": [{"id": "f0", "at": "7531ms", "do": "delay", "from": "leader", "both": true, "add": "600ms", "for": "14s"}]' --format json
-holds "a change that fails fewer requests, but usually worsens the objective, says so or is no row" \
-    reruns_have 'all(.reruns.rows[]; .median.measure > 0.89 or noted("Worse: availability"))'

@@ -59,6 +59,19 @@ TEST_EACH(a_change_cuts_the_problem_by_a_quarter_beyond_chance, 0, countof(compa
 }
 END_TEST
 
+TEST(a_higher_median_is_worse_even_if_chance_may_explain_it)
+{
+    const struct str_scope scope = str_scope_begin();
+    const struct trials trials = {.goal = {HARM_long_outage, .measure.is_time = true}};
+    const struct trial_variant before = runs_of("4444444444444"), higher = runs_of("9999999911111");
+    const struct trial_variant few = runs_of("9999944444444");
+    ck_assert(!clearly_cuts(&trials, &higher, &before, FIGURE_MEASURE));
+    ck_assert(worsens_measure(&trials, &before, &higher));
+    ck_assert(!worsens_measure(&trials, &before, &few));
+    str_scope_end(scope);
+}
+END_TEST
+
 TEST(a_median_is_of_all_other_seeds_whether_or_not_they_have_the_problem)
 {
     const struct str_scope scope = str_scope_begin();
