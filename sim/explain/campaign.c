@@ -257,7 +257,7 @@ static const char *reason_text(const struct explain *explain, uint32_t at,
         return JOIN(
             " ", ballot->a ? name_of(explain, (uint32_t)ballot->a) : "",
             IF(answer == ANSWER_LEASE && alone && ballot->b != NONE_NS && !is_brief(explain),
-               "(at %s)", str_at(ballot->b)));
+               "(last heard at %s)", str_at(ballot->b)));
     return IF(answer == ANSWER_STALE && ballot->a, "(%" PRIu64 ")", ballot->a);
 }
 
@@ -267,19 +267,32 @@ static bool leads_itself(enum request_outcome answer, const struct watched_vote 
     return (answer == ANSWER_LEASE || answer == ANSWER_LEADER) && ballot->a == ballot->voter;
 }
 
+/* A connection holds a request for a voter that is down, or loses it. Neither is why the vote is
+ * missing. */
+static enum request_outcome answer_to_tell(const struct explain *explain,
+                                           const struct campaign *campaign,
+                                           const struct watched_vote *ballot)
+{
+    enum request_outcome answer = vote_request_outcome(campaign, ballot);
+    bool never_arrived =
+        (answer == ANSWER_TRAVELS || answer == ANSWER_CONNECTION) && ballot->arrived_ns == NONE_NS;
+    return never_arrived && node_was_down(explain, ballot->voter, campaign->at_ns) ? ANSWER_DOWN
+                                                                                   : answer;
+}
+
 /* "n3 and n5 had voted for n3" */
 static const char *group_text(const struct explain *explain, uint32_t at,
                               const struct watched_vote *first, struct raft_set *said)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
-    enum request_outcome answer = vote_request_outcome(campaign, first);
+    enum request_outcome answer = answer_to_tell(explain, campaign, first);
     struct raft_set group = {{0}};
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         bool alike = ballot->a == first->a && (answer == ANSWER_LEASE || ballot->b == first->b);
         alike |= answer == ANSWER_HELD || (answer == ANSWER_LOG && is_brief(explain));
-        if (vote_request_outcome(campaign, ballot) != answer || !alike ||
+        if (answer_to_tell(explain, campaign, ballot) != answer || !alike ||
             raft_set_has(said, ballot->voter) ||
             leads_itself(answer, ballot) != leads_itself(answer, first))
             continue;

@@ -12,12 +12,12 @@
     X(VOTED, "refused: voted already", "had already voted")                                        \
     X(LEADER, "refused: follows another leader of the term", "~ already following the leader")     \
     X(LOG, "refused: the candidate's log is older", "had a newer log")                             \
-    X(LEASE, "ignored: in lease, a leader was heard lately", "had recently heard from the leader") \
+    X(LEASE, "ignored: in lease, a leader was heard lately", "~ still following the leader")       \
     X(PRIORITY, "refused: priority", "had a higher priority")                                      \
     X(STALE, "ignored: in a higher term", "had already entered a higher term")                     \
     X(REFUSED, "refused", "rejected the request")                                                  \
     X(ASKED_LATE, "arrived too late", "got the request too late")                                  \
-    X(DOWN, "lost: voter down", "~ down and missed the request")                                   \
+    X(DOWN, "lost: voter down", "~ down")                                                          \
     X(CUT, "lost: link down", "could not be reached because the link was down")                    \
     X(CHANCE, "lost on the way", "never got the request, which was lost in transit")               \
     X(PLAN, "dropped by the scenario", "never got the request because the scenario dropped it")    \

@@ -8,7 +8,7 @@
 
 /* Lists what happened in the period that the verdict is about, and what led to it: to its
  * partition, or else to the Raft cluster and its clients. Without -v, a long timeline is cut to
- * about ten rows. Sets *omits_fault, unless that is NULL, if a fault of the run has no row. */
+ * about ten rows. Sets *omits_fault, unless that is NULL, if a fault that may matter has no row. */
 struct lines timeline_of_verdict(const struct explain *explain, bool *omits_fault);
 /* The same for any part that names a partition. */
 struct lines timeline_of_partition(const struct explain *explain, struct run_part part);

@@ -10,73 +10,146 @@
 #include "sim/show/run_judgement.h"
 #include "sim/show/subject.h"
 
-/* ---- Raft's clients ---- */
+/* ---- waits ---- */
 
-static void add_client_wait(struct timeline *timeline, const struct service_wait *wait)
+static bool is_same_time(struct interval a, struct interval b)
 {
-    const char *noun = wait->flow.kind == FLOW_READS ? "read" : "command";
-    const char *length = str_span(wait_length_ns(wait));
-    uint32_t client = wait->flow.number;
-    bool is_subject = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns) &&
-                      client == timeline->part.client;
-    /* The cold start has its own row, and so has the part. */
-    bool ends_part = timeline->part.kind == PART_WAIT && client == timeline->part.client &&
-                     wait->to_ns == timeline->part.time.to_ns;
-    if (!is_subject && (ends_part || (wait->first && !wait->open)))
-        return;
-    timeline_add_event(
-        timeline,
-        (struct timeline_event){
-            .at_ns = wait->open ? wait->to_ns : wait->with_pause.to_ns,
-            .text = wait->open
-                        ? str("Client %u had completed no %s for %s", client, noun, length)
-                        : str("Client %u completed a %s, after a wait of %s", client, noun, length),
-            .repeat = str("client %u waited for a %s", client, noun),
-            .length_ns = wait_length_ns(wait),
-            .of_client = true,
-            .essential = is_subject,
-            .notable = client == timeline->part.client});
+    return a.from_ns == b.from_ns && a.to_ns == b.to_ns;
 }
 
-/* Adds one row for the client's requests with this end that were under way in the period. The
- * outages account for a slow success, so that counts only if there was a leader throughout. */
-static void add_requests(struct timeline *timeline, uint32_t client, enum request_end end)
+bool timeline_is_about_wait(const struct timeline *timeline, const struct service_wait *silence)
 {
-    const struct explain *explain = timeline->explain;
-    const struct slow_requests *all = &explain->watch->requests;
-    struct raft_set nodes = {0};
-    uint64_t count = 0, longest_ns = 0, first_ns = NS_MAX, last_ns = 0;
+    const struct run_part part = timeline->part;
+    return part.kind == PART_WAIT &&
+           (is_same_time(part.time, (struct interval){silence->from_ns, silence->to_ns}) ||
+            is_same_time(part.time, wait_without_pause(silence->wait)));
+}
+
+bool timeline_tells_as_request(const struct timeline *timeline, const struct service_wait *silence)
+{
+    return timeline->part.kind == PART_REQUEST &&
+           is_same_time(timeline->part.time, silence->wait.time);
+}
+
+/* A wait that began before an earlier success is dated, because that success may have a row. */
+const char *wait_clause(const struct service_wait *silence)
+{
+    const struct wait wait = silence->wait;
+    return IF(wait_ns(wait), ", after a wait of %s%s", str_span(wait_ns(wait)),
+              IF(wait.time.from_ns < silence->with_pause.from_ns, " that began at %s",
+                 str_at(wait.time.from_ns)));
+}
+
+/* ---- Raft's clients ---- */
+
+static void add_client_wait(struct timeline *timeline, const struct service_wait *silence)
+{
+    const char *noun = silence->flow.kind == FLOW_READS ? "read" : "command";
+    uint32_t client = silence->flow.number;
+    bool is_subject = timeline_is_about_wait(timeline, silence) && client == timeline->part.client;
+    /* The cold start has its own row. */
+    if (!is_subject && (!wait_ns(silence->wait) || timeline_tells_as_request(timeline, silence) ||
+                        (silence->first && !silence->open)))
+        return;
+    timeline->has_row_for_wait |= is_subject;
+    timeline_add_event(
+        timeline, (struct timeline_event){
+                      .at_ns = silence->with_pause.to_ns,
+                      .text = silence->open ? str("Client %u had waited %s for a %s to succeed",
+                                                  client, str_span(wait_ns(silence->wait)), noun)
+                                            : str("Client %u completed a %s%s", client, noun,
+                                                  wait_clause(silence)),
+                      .repeat = str("client %u waited for a %s", client, noun),
+                      .of_client = true,
+                      .essential = is_subject,
+                      .notable = client == timeline->part.client});
+}
+
+/* Some requests of one client that were under way in the period. */
+struct request_group {
+    uint64_t count, timeouts, longest_ns;
+    struct interval ended; /* from the first end to the last */
+    struct raft_set nodes;
+    bool omits_extra_time; /* more were sent after the run's duration, which no figure counts */
+};
+
+/* Finds the client's failures, or else its slow successes. The outages account for a slow success,
+ * so that counts only if there was a leader throughout. */
+static struct request_group find_requests(const struct timeline *timeline, uint32_t client,
+                                          bool failed)
+{
+    const struct run *run = timeline->explain->run;
+    const struct slow_requests *all = &timeline->explain->watch->requests;
+    const struct client_flow *flows = measures_service(run->measures)->clients[client - 1];
+    uint64_t warm_ns = min_u64(flows[FLOW_COMMANDS].flow.warm_ns, flows[FLOW_READS].flow.warm_ns);
+    struct request_group group = {.ended = {NS_MAX, 0}};
     for (const struct slow_request *one = all->items; one < all->items + all->count; one++) {
-        if (one->client != client || one->end != end ||
+        if (one->client != client || (one->end != REQUEST_SUCCEEDED) != failed ||
             one->time.from_ns > timeline->period.to_ns ||
             one->time.to_ns < timeline->period.from_ns ||
-            (end == REQUEST_SUCCEEDED && leaderless_ns_during(explain->run, one->time)))
+            (warm_ns != NS_MAX && one->time.from_ns < warm_ns) ||
+            (!failed && leaderless_ns_during(run, one->time)))
             continue;
-        count++;
+        if (one->time.from_ns > measures_duration_ns(run->measures)) {
+            group.omits_extra_time = true;
+            continue;
+        }
+        group.count++;
+        group.timeouts += one->end == REQUEST_TIMED_OUT;
         if (one->node)
-            raft_set_add(&nodes, one->node);
-        longest_ns = max_u64(longest_ns, interval_length_ns(one->time));
-        first_ns = min_u64(first_ns, one->time.to_ns);
-        last_ns = max_u64(last_ns, one->time.to_ns);
+            raft_set_add(&group.nodes, one->node);
+        group.longest_ns = max_u64(group.longest_ns, interval_length_ns(one->time));
+        group.ended.from_ns = min_u64(group.ended.from_ns, one->time.to_ns);
+        group.ended.to_ns = max_u64(group.ended.to_ns, one->time.to_ns);
     }
-    if (!count)
+    return group;
+}
+
+/* Returns a clause such as "3 requests of client 1 to n2 failed, the last at 4.000 s". Without -v,
+ * nodes are named only if they are few. */
+static const char *requests_text(const struct explain *explain, uint32_t client,
+                                 const struct request_group *group, const char *result)
+{
+    uint32_t nodes = raft_set_count(&group->nodes);
+    return str("%s of client %u%s%s %s%s",
+               group->count > 1 ? str_counted(group->count, "request") : "A request", client,
+               IF(nodes && (nodes <= 2 || !is_brief(explain)), " to %s",
+                  names_text(explain, &group->nodes)),
+               IF(group->omits_extra_time, " sent by %s",
+                  str_duration(measures_duration_ns(explain->run->measures))),
+               result,
+               IF(interval_length_ns(group->ended) && !group->omits_extra_time, ", the last at %s",
+                  str_at(group->ended.to_ns)));
+}
+
+static const char *failures_text(const struct explain *explain, uint32_t client,
+                                 const struct request_group *group)
+{
+    const struct client_flow *flows = measures_service(explain->run->measures)->clients[client - 1];
+    uint64_t total = flows[FLOW_COMMANDS].failed + flows[FLOW_READS].failed;
+    const char *timed_out = str(
+        "timed out after %s", str_duration(explain->page.scenario->clients[client - 1].timeout_ns));
+    bool all_timed_out = group->timeouts == group->count;
+    return SENTENCES(
+        str("%s.", requests_text(explain, client, group, all_timed_out ? timed_out : "failed")),
+        IF(group->timeouts && !all_timed_out, "Of these, %s %s.", str_count(group->timeouts),
+           timed_out),
+        IF(total > group->count, "In the whole run, %s failed.", str_count(total)));
+}
+
+static void add_requests(struct timeline *timeline, uint32_t client, bool failed)
+{
+    const struct explain *explain = timeline->explain;
+    const struct request_group group = find_requests(timeline, client, failed);
+    if (!group.count)
         return;
-    const char *result = "failed";
-    if (end == REQUEST_TIMED_OUT)
-        result = str("timed out after %s",
-                     str_duration(explain->page.scenario->clients[client - 1].timeout_ns));
-    else if (end == REQUEST_SUCCEEDED)
-        result = str("took %s%s", IF(count > 1, "up to "), str_span(longest_ns));
-    timeline_add_event(
-        timeline,
-        (struct timeline_event){
-            .at_ns = first_ns,
-            .text = str("%s of client %u%s %s%s",
-                        count > 1 ? str_counted(count, "request") : "A request", client,
-                        IF(!set_empty(&nodes), " to %s", names_text(explain, &nodes)), result,
-                        IF(last_ns > first_ns, ", the last at %s", str_at(last_ns))),
-            .of_client = true,
-            .essential = client == timeline->part.client});
+    const char *took = str("took %s%s", IF(group.count > 1, "up to "), str_span(group.longest_ns));
+    timeline_add_event(timeline, (struct timeline_event){
+                                     .at_ns = group.ended.from_ns,
+                                     .text = failed ? failures_text(explain, client, &group)
+                                                    : requests_text(explain, client, &group, took),
+                                     .of_client = true,
+                                     .essential = client == timeline->part.client});
 }
 
 /* Returns true if the ring of events shows that the node accepted no command in that time. */
@@ -122,10 +195,12 @@ void timeline_add_raft_clients(struct timeline *timeline)
     const struct service *service = measures_service(timeline->explain->run->measures);
     if (timeline->part.kind == PART_WAIT)
         add_slow_takeovers(timeline);
-    for (uint32_t client = 1; client <= scenario->client_count; client++)
-        for (enum request_end end = REQUEST_SUCCEEDED; end < REQUEST_OPEN; end++)
-            if (!client_uses_topic(&scenario->clients[client - 1]))
-                add_requests(timeline, client, end);
+    for (uint32_t client = 1; client <= scenario->client_count; client++) {
+        if (client_uses_topic(&scenario->clients[client - 1]))
+            continue;
+        add_requests(timeline, client, false);
+        add_requests(timeline, client, true);
+    }
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
         if (is_client_commands_or_reads(wait->flow) &&
@@ -164,14 +239,12 @@ static const char *slow_request_text(const struct explain *explain, struct run_p
                : str("%s was acknowledged %s later.", record, length);
 }
 
-/* Returns true if the wait has a row already. A short or partial one does not. */
-static bool has_row_for_wait(const struct timeline *timeline)
+/* Returns true if the part is client.wait_ms of the run or of a window. Any other is a silence. */
+static bool is_longest_wait(const struct explain *explain, struct run_part part)
 {
-    for (size_t i = 0; i < timeline->count; i++)
-        if (timeline->events[i].essential &&
-            timeline->events[i].at_ns == timeline->part.time.to_ns &&
-            timeline->events[i].length_ns == interval_length_ns(timeline->part.time) &&
-            timeline->events[i].of_client)
+    const struct service *service = measures_service(explain->run->measures);
+    for (uint32_t window = 0; window < service->figures.period_count; window++)
+        if (is_same_time(part.time, longest_wait_part(service, LONGEST_WAIT, window).time))
             return true;
     return false;
 }
@@ -179,14 +252,14 @@ static bool has_row_for_wait(const struct timeline *timeline)
 static const char *wait_text(const struct explain *explain, struct run_part part)
 {
     const struct client_plan *client = client_of(explain, part);
-    const char *since =
-        str("for %s, since %s", str_span(interval_length_ns(part.time)), str_at(part.time.from_ns));
+    const char *length = str_span(interval_length_ns(part.time));
+    const char *state = is_longest_wait(explain, part) ? "waited" : "not been served";
     if (client && client->group)
-        return str("Group %s had waited %s", client->group, since);
+        return str("Group %s had %s for %s", client->group, state, length);
     if (client)
-        return str("Client %u had waited %s", part.client, since);
-    return str("%s had acknowledged no writes %s", partition_name_of(explain, part.partition - 1),
-               since);
+        return str("Client %u had %s for %s", part.client, state, length);
+    return str("The producers of %s had %s for %s", partition_name_of(explain, part.partition - 1),
+               state, length);
 }
 
 /* A failover may include a time in which the old leader still worked. */
@@ -212,7 +285,7 @@ static void add_part(struct timeline *timeline)
     const struct run_part part = timeline->part;
     if (part.kind == PART_REQUEST)
         timeline_require(timeline, part.time.to_ns, slow_request_text(explain, part));
-    else if (part.kind == PART_WAIT && !has_row_for_wait(timeline))
+    else if (part.kind == PART_WAIT && !timeline->has_row_for_wait)
         timeline_require(timeline, part.time.to_ns, wait_text(explain, part));
     else if (part.kind == PART_PARTITION)
         timeline_require(timeline, part.time.from_ns, failover_text(explain, part));

@@ -6,6 +6,7 @@
 #include "sim/base/interval.h"
 #include "sim/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/service.h"
 
 #define NO_TIMELINE_PARTITION UINT32_MAX
 
@@ -34,7 +35,8 @@ struct timeline {
     size_t count;
     bool is_about_terms; /* the verdict counts terms or failed elections */
     bool named_session_timeout;
-    bool omits_fault; /* a fault of the run has no row */
+    bool has_row_for_wait; /* the part is a wait or a silence, and its end has a row */
+    bool omits_fault;      /* a fault that may matter to the verdict has no row */
 };
 
 static inline bool timeline_covers(const struct timeline *timeline, uint64_t at_ns)
@@ -53,14 +55,6 @@ static inline const struct record *timeline_next_event(const struct timeline *ti
 static inline bool overlaps_period(struct interval period, uint64_t from_ns, uint64_t to_ns)
 {
     return from_ns < period.to_ns && to_ns > period.from_ns;
-}
-
-/* Returns true if a wait with these times is the part. */
-static inline bool timeline_is_about_wait(const struct timeline *timeline, uint64_t from_ns,
-                                          uint64_t to_ns)
-{
-    return timeline->part.kind == PART_WAIT && from_ns == timeline->part.time.from_ns &&
-           to_ns == timeline->part.time.to_ns;
 }
 
 static inline const struct isr_change *timeline_state_at(const struct timeline *timeline,
@@ -107,6 +101,12 @@ void timeline_add_raft_events(struct timeline *timeline);
 
 /* ---- timeline_figures.c ---- */
 
+/* Returns true if the timeline's part is this silence, or the wait that ended with it. */
+bool timeline_is_about_wait(const struct timeline *timeline, const struct service_wait *silence);
+/* Returns true if the part is one slow request, whose row already tells the silence's wait. */
+bool timeline_tells_as_request(const struct timeline *timeline, const struct service_wait *silence);
+/* Returns words such as ", after a wait of 2 s" for the success that ended the silence, or "". */
+const char *wait_clause(const struct service_wait *silence);
 /* Adds the waits and the failed or slow requests of Raft's clients. */
 void timeline_add_raft_clients(struct timeline *timeline);
 /* Adds the part's own figure, unless it is a Raft outage, and the harms that have no event. */

@@ -119,6 +119,7 @@ static void add_outage_start(struct timeline *timeline, uint32_t index)
         add_lost_leader(timeline, index);
 }
 
+/* Without -v, the first election is told only if it is the main outage, or never ended. */
 static void add_outage_end(struct timeline *timeline, uint32_t index)
 {
     const struct explain *explain = timeline->explain;
@@ -126,7 +127,8 @@ static void add_outage_end(struct timeline *timeline, uint32_t index)
     const char *noun = leader_noun(explain);
     uint64_t length_ns = outage_duration_ns(explain->run, outage);
     bool is_main = index == timeline->outage;
-    if (outage->outcome == OUTCOME_RESUMED)
+    if (outage->outcome == OUTCOME_RESUMED ||
+        (!index && !is_main && outage->outcome != OUTCOME_OPEN && is_brief(explain)))
         return;
     if (is_main || !is_brief(explain))
         add_delays(timeline, delays_of_new_leader(explain, index), outage->elected_ns, NULL);
@@ -270,8 +272,17 @@ static void add_campaigns(struct timeline *timeline)
 
 /* ---- voters ---- */
 
-/* Without -v, only the loss that explains the main outage is described. Nodes that are still
- * starting are no lost quorum. */
+/* A hung disk counts as a missing voter only after an election timeout, so such a loss may have
+ * begun earlier. */
+static const char *quorum_return_text(const struct explain *explain, const struct no_quorum *loss)
+{
+    return str("A quorum was connected, after %s%s without one",
+               IF(quorum_slowest_write_ns(explain, loss), "at least "),
+               str_span(loss->to_ns - loss->from_ns));
+}
+
+/* Without -v, only the loss that explains the main outage is described, and the others are told
+ * once: at their end, if the period has it. Nodes that are still starting are no lost quorum. */
 static void add_quorum_losses(struct timeline *timeline)
 {
     const struct explain *explain = timeline->explain;
@@ -283,21 +294,22 @@ static void add_quorum_losses(struct timeline *timeline)
         if (one->since_ns == one->to_ns || (!one->from_ns && !(cause && !cause->from_ns)) ||
             !overlaps_period(timeline->period, one->since_ns, one->to_ns))
             continue;
-        if (one->since_ns == one->from_ns && one->from_ns)
+        uint64_t regained_ns = quorum_regained_ns(watch, one);
+        bool is_told =
+            is_brief(explain) && (one == cause || timeline_covers(timeline, regained_ns));
+        if (one->since_ns == one->from_ns && one->from_ns && !is_told)
             timeline_add_event(timeline, (struct timeline_event){.at_ns = one->from_ns,
                                                                  .text = "The quorum was lost",
                                                                  .repeat = "the quorum was lost"});
         if (one == cause)
             timeline_require(timeline, one->since_ns, quorum_loss_text(explain, one));
-        if (one->to_ns == quorum_regained_ns(watch, one) && timeline_covers(timeline, one->to_ns))
-            timeline_add_event(
-                timeline,
-                (struct timeline_event){.at_ns = one->to_ns,
-                                        .text = str("A quorum was connected, after %s without one",
-                                                    str_span(one->to_ns - one->from_ns)),
-                                        .repeat = "a quorum was missing",
-                                        .length_ns = one->to_ns - one->from_ns,
-                                        .essential = cause && cause->from_ns == one->from_ns});
+        if (one->to_ns == regained_ns && timeline_covers(timeline, one->to_ns))
+            timeline_add_event(timeline, (struct timeline_event){
+                                             .at_ns = one->to_ns,
+                                             .text = quorum_return_text(explain, one),
+                                             .repeat = "a quorum was missing",
+                                             .length_ns = one->to_ns - one->from_ns,
+                                             .essential = cause && cause->from_ns == one->from_ns});
     }
 }
 

@@ -9,7 +9,7 @@
 
 enum {
     BRIEF_ROWS = 10,
-    BRIEF_BYTES = 520,     /* about 10 lines in a terminal */
+    BRIEF_BYTES = 440,     /* about 8 lines in a terminal */
     OPTIONAL_ROWS_MIN = 1, /* this many are shown however many rows are required */
     FOLDED_MIN = 3,
     VERBOSE_FOLDED_MIN = 21

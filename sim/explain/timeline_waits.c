@@ -268,17 +268,17 @@ void timeline_add_coordinator_waits(struct timeline *timeline)
 }
 
 static const char *acknowledgement_text(const struct timeline *timeline,
-                                        const struct service_wait *wait)
+                                        const struct service_wait *silence)
 {
-    const char *length = str_span(wait_length_ns(wait));
+    const struct interval time = {silence->with_pause.from_ns + 1, silence->with_pause.to_ns};
     uint64_t given_up = 0;
     for (const struct record *one = NULL;
-         (one = next_event(&timeline->explain->watch->events, KINDS(RECORD_PRODUCE_GIVEN_UP),
-                           (struct interval){wait->from_ns + 1, wait->to_ns}, one));)
+         (one = next_event(&timeline->explain->watch->events, KINDS(RECORD_PRODUCE_GIVEN_UP), time,
+                           one));)
         given_up += one->index == timeline->partition;
-    return given_up ? str("A write was acknowledged, after %s in which the producer gave up on %s",
-                          length, str_counted(given_up, "record"))
-                    : str("A write was acknowledged, after a wait of %s", length);
+    return SENTENCES(
+        str("A write was acknowledged%s.", wait_clause(silence)),
+        IF(given_up, "The producer had given up on %s.", str_counted(given_up, "record")));
 }
 
 void timeline_add_ends_of_waits(struct timeline *timeline)
@@ -288,25 +288,23 @@ void timeline_add_ends_of_waits(struct timeline *timeline)
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++) {
         if (is_client_commands_or_reads(wait->flow) || wait->open ||
-            !timeline_covers(timeline, wait->to_ns) ||
+            timeline_tells_as_request(timeline, wait) || !timeline_covers(timeline, wait->to_ns) ||
             flow_partition(service, wait->flow) != timeline->partition)
             continue;
-        struct timeline_event end = {
-            .at_ns = wait->to_ns,
-            .text = "",
-            .length_ns = wait_length_ns(wait),
-            .of_client = true,
-            .essential = timeline_is_about_wait(timeline, wait->from_ns, wait->to_ns)};
+        struct timeline_event end = {.at_ns = wait->with_pause.to_ns,
+                                     .text = "",
+                                     .of_client = true,
+                                     .essential = timeline_is_about_wait(timeline, wait)};
         if (wait->flow.kind == FLOW_PARTITION) {
             end.text = acknowledgement_text(timeline, wait);
             end.repeat = "writes stalled";
         } else if (wait->to_ns == timeline->period.to_ns ||
                    wait->to_ns == timeline->part.time.to_ns) {
             uint32_t client = service->consumers[wait->flow.number].client;
-            end.text =
-                str("Group %s received records, after a wait of %s",
-                    explain->page.scenario->clients[client - 1].group, str_span(end.length_ns));
+            end.text = str("Group %s received records%s",
+                           explain->page.scenario->clients[client - 1].group, wait_clause(wait));
         }
+        timeline->has_row_for_wait |= end.essential;
         timeline_add_event(timeline, end);
     }
     if (timeline_covers(timeline, explain->run->simulated_ns) &&

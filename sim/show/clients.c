@@ -99,7 +99,8 @@ static const char *latencies_text(struct result_time median, struct result_time 
                          : IF(median.known, "median %s, p99 %s", result_time_text(median),
                               result_time_text(p99));
     /* Unfinished requests count in the percentiles, which are also rounded. */
-    bool is_outlasted = isfinite(p99.ms) && p99.ms > 1.05 * slowest.ms;
+    double highest_ms = isfinite(p99.ms) ? p99.ms : median.ms;
+    bool is_outlasted = isfinite(highest_ms) && highest_ms > 1.05 * slowest.ms;
     return JOIN(
         ", ", percentiles,
         IF(slowest.known, "slowest %s%s", IF(is_outlasted, "success "), result_time_text(slowest)));

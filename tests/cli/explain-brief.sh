@@ -109,7 +109,9 @@ holds "a run that was cut off is not called too long" lacks -E "too long|Raise -
 explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}'
 holds "the head does not repeat the faults that the timeline lists" lacks -E "^faults"
 explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "20s", "do": "crash", "node": "follower"}'
-tells "  but lists them if the timeline leaves one out" "crash follower at 20 s"
+holds "  or one that came after the outage" lacks -E "^faults"
+explain_timeline '{"at": "2s", "do": "crash", "node": "follower", "for": "1s"}, {"at": "20s", "do": "crash", "node": "leader"}'
+tells "  but lists them if the timeline leaves out an earlier one" "crash follower at 2 s"
 
 plan drains '{"seed": 23, "duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "vault"}}, "network": {"latency": "500us"},
     "clients": [{"propose": {"every": "100ms"}}], "objectives": {"client.wait_ms": "<= 20s"},

@@ -24,7 +24,7 @@ plan alone '{"seed": 7331, "duration": "130s", "cluster": {"nodes": ["b1", "b2",
   {"at": "35.1s", "do": "isolate", "node": "partition-follower:pay/0", "for": "80s"},
   {"at": "55.1s", "do": "reassign", "topic": "pay", "partition": 0, "to": ["b1", "b3", "b2"]}]}'
 explain alone -v
-tells "a node that refuses a change of the ISR is not called the controller" "lost its controller, b2." "b2 refused a change of the ISR."
+tells "a node that refuses a change of the ISR is not called the controller" "The controller b2 lost its quorum." "b2 refused a change of the ISR."
 holds "a reassignment that only reorders the replicas is not said to change them" \
     eval 'says "The reassignment of pay/0" && lacks -E "The replicas (became|did not|never)"'
 
@@ -59,7 +59,8 @@ plan rotating '{"seed": 745, "duration": "138s", "cluster": {"nodes": 3, "zones"
   {"at": "30s", "do": "loss", "for": "5s", "from": "follower", "both": true, "probability": 0.3},
   {"at": "38s", "do": "crash", "node": "n2", "for": "35s", "power": true}]}'
 explain rotating --objective 'client.failed_share<=1%'
-tells "a period of failures ends with its last failed request" "95.770 s 8 requests of client 1 to n2 failed."
+tells "a period of failures ends with its last failed request" "requests of client 1 failed, the last at 95.770 s."
+tells "  and is not mistaken for the total" "In the whole run, 166 failed."
 
 plan paused '{"duration": "90s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.6"}},
  "clients": [{"propose": {"every": "200ms", "ask": "any", "from": "12s"}, "timeout": "5s"}],

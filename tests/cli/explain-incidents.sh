@@ -52,7 +52,7 @@ plan_timeline '{"seed": 445, "duration": "100s", "cluster": {"nodes": 3, "raft":
     "100ms"}}, {"read": {"every": "500ms"}, "timeout": "2s"}], "timeline": [{"at": "28s", "do": "delay", "to": "leader",
     "both": true, "add": "1200ms", "for": "8s"}, {"at": "53s", "do": "disk-slow", "node": "leader", "fsync": "1500ms",
     "for": "40s"}], "objectives": {"failover_ms": "<= 3s"}}'
-holds "a failover's campaigns are shown before the clients' requests" eval 'says "18.306 s n1 asked for pre-votes" && lacks "requests of client"'
+holds "a failover's campaigns are shown before the clients' requests" eval 'says "16.506 s After 2.1 s" "20.822 s n2 asked for pre-votes" && lacks "requests of client"'
 
 timeline not-split
 tells "votes that slow disks delayed came too late" "The disks of n1, n2 and n3 were slow until 46.400 s (line 9)." \
@@ -66,12 +66,12 @@ holds "  and the leader exits once" lacks "n4 exited."
 timeline backlog
 holds "a backlog is told with the slow disk behind it" says_like "they took up to 2.43 s.* b1's disk was slow until 57.300 s.* For 19.6 s, most requests were slow"
 
-timeline dead-member
+timeline dead-member -v
 tells "the requests that a dead member held are counted" "The leader n3 lost power (line 11)." "18 requests of client 1"
 holds "  and it loses power once" lacks "lost power."
 
 timeline lossy-leader
-tells "a client's wait for a lossy leader has the verdict's length" "was 3.48 s" "There was packet loss from n3" "had waited for 3.48 s"
+tells "a client's wait for a lossy leader has the verdict's length" "was 3.48 s" "There was packet loss from n3" "after a wait of 3.48 s"
 
 timeline lost-records
 holds "lost records follow the leader that was isolated" \
@@ -85,7 +85,18 @@ tells "a record that queued is told with the slow disk" "writes waited for b1's 
 
 timeline stale-consumer --seed 1
 holds "a consumer waits until the old leader learns that it was replaced" \
-    says_like "n2 was elected.* n1 learned that it was no longer the leader.* Group app received records, after a wait of 53.9 s"
+    says_like "n2 was elected.* n1 learned that it was no longer the leader.* at 28.000 s reached group app 65.6 s later"
 
 timeline two-replicas
 tells "both faults of one long wait are told" "b1 was paused until 80.600 s" "b1's disk was stalled until 140.700 s" "below min.insync.replicas"
+
+plan_timeline '{"duration": "45s", "cluster": {"nodes": 4, "raft": {"preset": "kubeadm"}}, "clients": [{"propose": {"every": "1s"}}],
+    "objectives": {"client.wait_ms": "<= 5s"}, "timeline": [{"at": "22s", "do": "slow", "node": "leader", "add": "50ms", "for": "20s"}]}'
+holds "a wait counts from the request, although an older one succeeded meanwhile" \
+    says_like "client.wait_ms was 18 s.* 27.205 s Client 1 completed.* after a wait of 18 s that began at 24.000 s"
+plan_timeline '{"duration": "40s", "cluster": {"nodes": 6, "raft": {"preset": "consul"}}, "clients": [{"propose": {"every": "500ms"}}],
+    "objectives": {"client.wait_ms": "<= 5s"}, "timeline": [{"at": "25s", "do": "disk-full", "node": "leader", "for": "10s"}]}'
+holds "a wait that omits the client's pause has one row, at the success" \
+    eval 'says "client.wait_ms was 9.37 s" "34.872 s Client 1 completed a command, after a wait of 9.37 s" && lacks "had waited"'
+holds "a voter that has not timed out is not said to have heard from the dead leader" \
+    eval 'says "were still following the leader n3" && lacks "heard from the leader"'

@@ -32,7 +32,7 @@ holds "a paused leader does not answer, and the producer waits for it after the 
     says_like "b1 did not answer the producer.* the producer still waited for the old leader b1 \(request.timeout.ms"
 
 explain 3 ', "timeout": "5s", "give_up": "10s"' '{"at": "10s", "do": "stop", "node": "b2", "for": "25s"}'
-holds "records that expired during a wait are counted" says_like "in which the producer gave up on [0-9]+ records"
+holds "records that expired during a wait are counted" says_like "The producer had given up on [0-9]+ records"
 
 explain 3 '' '{"at": "10s", "do": "stop", "node": "b4"}, {"at": "10s", "do": "stop", "node": "b1"},
  {"at": "20s", "do": "stop", "node": ["b2", "b3"], "for": "20s"}, {"at": "45s", "do": "restart", "node": "b1"}'

@@ -412,6 +412,11 @@ def quorum_and_voters_match(ctx, needed, voters):
     return voters == ctx.facts.voters and needed == ctx.facts.quorum
 
 
+@checks_sentence("^A quorum needs {i} of {i} voters")
+def quorum_and_count_match(ctx, needed, count):
+    return count == len(ctx.facts.voters) and needed == ctx.facts.quorum
+
+
 @checks_sentence("[Oo]nly {ns} could respond")
 def only_these_running(ctx, ran):
     """Checks that exactly the nodes `ran` were running throughout the period, and that they are fewer than a quorum."""
@@ -571,7 +576,7 @@ def had_voted(ctx, voters, whom):
                               **{"for": voter if whom == "itself" else whom}) for voter in voters)
 
 
-@checks_sentence("^{ns} had recently heard from the leader(?: {n})?(?: .at {t})?")
+@checks_sentence("^{ns} (?:was|were) still following the leader(?: {n})?(?: .last heard at {t})?")
 def refused_within_lease(ctx, voters, leader, at):
     """Checks that each voter refused because of a leader lease. If `at` is given, at least one of them must have heard
     from `leader` at that time."""
@@ -595,9 +600,10 @@ def voters_were_in_higher_term(ctx, voters):
                for voter in voters)
 
 
-@checks_sentence("^{ns} (?:was|were) down and missed the request")
+@checks_sentence("^{ns} (?:was|were) down[.]$")
 def voters_were_down(ctx, voters):
-    return all(campaign_messages(ctx, "lost", "vote", node=ctx.node, to=voter, reason="receiver down")
+    return all(voter not in ctx.facts.state(ctx.campaign["at_ns"]).up
+               or campaign_messages(ctx, "lost", "vote", node=ctx.node, to=voter, reason="receiver down")
                for voter in voters)
 
 

@@ -146,7 +146,7 @@ def quorum_was_lost(ctx):
     return ctx.facts.time_without_quorum(ctx.at.low, ctx.at.high + 1, hindsight=True) > 0
 
 
-@checks_sentence("^A quorum was connected, after {d} without one")
+@checks_sentence("^A quorum was connected, after (?:at least )?{d} without one")
 def quorum_came_back(ctx, length):
     begin = max(0, ctx.at.low - length.high)
     return (any(ctx.facts.has_connected_quorum(state) for state, _ in ctx.facts.state_spans(*ctx.at))
@@ -230,13 +230,16 @@ def process_exited(ctx, node):
 
 # ---- clients ----
 
-@checks_sentence("^Client 1 completed a command, after a wait of {d}", "^Client 1 had completed no command for {d}")
+@checks_sentence("^Client 1 completed a command, after a wait of {d}", "^Client 1 had waited {d} for a command")
 def client_waited(ctx, length):
-    """Checks that no command succeeded in the wait. If the trace has no calls, the commit index may have grown by at
-    most one entry per elected leader."""
+    """Checks that no command that was sent in the wait succeeded in it. If the trace has no calls, the commit index may
+    have grown by at most one entry per elected leader."""
     facts, begin, end = ctx.facts, ctx.at.high - length.low, ctx.at.low - 1
     if facts.find("called"):
-        return not any(one["outcome"] == "ok" for one in facts.find("answered", begin + 1, end))
+        sent = {one["call"] for one in facts.find("called", begin + 1, end)}
+        return not any(one["outcome"] == "ok" and one["call"] in sent for one in facts.find("answered", begin + 1, end))
+    if "that began at" in ctx.paragraph:
+        raise Unknown
     if "topics" in facts.scenario or facts.setting.raft["preset"].startswith("kraft") or any(
             fault.entry["do"] in ("propose", "add-node", "remove-node", "replace-node") for fault in facts.faults.values()):
         raise Unknown

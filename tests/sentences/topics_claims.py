@@ -142,7 +142,7 @@ def run_ended(ctx):
 
 # ---- timeline: the controller ----
 
-@checks("The cluster lost its controller, <n>")
+@checks("The cluster lost its controller, <n>", "The controller <n> lost its quorum")
 def controller_lost(ctx, node):
     return any(old == node and ctx.at.has(since) for old, since, _, _ in ctx.trace.controller_outages())
 
@@ -394,10 +394,9 @@ def backlog_is_dated(ctx, wait):
     return wait.high >= SECOND and any(harm["name"] == "backlog" for harm in ctx.trace.result["harms"])
 
 
-@checks("(?:<p> had acknowledged no writes|Client 1 had waited|Group billing had waited) for <d>, since <t>")
-def wait_is_dated(ctx, name, wait, since):
-    return (wait.low <= ctx.at.high - since.low and ctx.at.low - since.high <= wait.high
-            and not (name and ctx.trace.find("acked", since.high + 1, ctx.at.low - 1, partition=ctx.partition)))
+@checks("(?:The producers of <p>|Client 1|Group billing) had not been served for <d>")
+def was_not_served(ctx, name, wait):
+    return not (name and ctx.trace.find("acked", ctx.at.high - wait.low + 1, ctx.at.low - 1, partition=ctx.partition))
 
 
 @checks("Requests of client 1 failed from here until <t>")
@@ -528,13 +527,17 @@ def lookup_timed_out(ctx, broker, timeout):
                for one in ctx.now("sent", kind="metadata", to=broker))
 
 
-@checks("A write was acknowledged, after a wait of <d>",
-        "A write was acknowledged, after <d> in which the producer gave up on <i> records?")
-def acknowledged(ctx, wait, given_up=0):
+@checks(r"A write was acknowledged, after a wait of <d>(?: that began at <t>)?")
+def acknowledged(ctx, wait, began):
     return ctx.now("acked", partition=ctx.partition) and any(
-        ctx.at.has(until) and wait.has(until - since)
-        and len(ctx.trace.find("produce_given_up", since + 1, until, partition=ctx.partition)) == given_up
-        for since, until in ctx.trace.producer_waits(ctx.partition))
+        ctx.at.has(until) and wait.has(until - since) and (not began or began.has(since))
+        for since, until in ctx.trace.request_waits(ctx.partition))
+
+
+@checks("The producer had given up on <i> records?")
+def gave_up_in_wait(ctx, given_up):
+    return any(ctx.at.has(until) and len(ctx.trace.find("produce_given_up", since + 1, until, partition=ctx.partition)) == given_up
+               for since, until in ctx.trace.producer_waits(ctx.partition))
 
 
 @checks("Group billing waited <d> for its coordinator, the leader of <p>")
@@ -546,8 +549,10 @@ def waited_for_coordinator(ctx, wait, name):
                      default=ctx.trace.end) - began["at_ns"]) for began in ctx.now("coordinator", why="wait began"))
 
 
-@checks("Group billing received records, after a wait of <d>")
-def consumed(ctx, wait):
+@checks("Group billing received records, after a wait of <d>(?: that began at <t>)?")
+def consumed(ctx, wait, began):
+    if began:
+        return ctx.now("consumed") and ctx.trace.find("produced", began.low, began.high, partition=ctx.partition)
     return ctx.now("consumed") and received_nothing(ctx, ctx.name, wait)
 
 

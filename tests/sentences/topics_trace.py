@@ -88,6 +88,14 @@ class Trace:
                 since = one["at_ns"] if pending else None
         return waits if since is None else [*waits, (since, self.end)]
 
+    def request_waits(self, partition):
+        """Returns (from, to) for each wait: from producing a record until it or a later one is acknowledged."""
+        waiting, waits = {one["produced"]: one["at_ns"] for one in self.find("produced", partition=partition)}, []
+        for ack in self.find("acked", partition=partition):
+            if ended := [waiting.pop(number) for number in list(waiting) if number <= ack["produced"]]:
+                waits.append((ended[0], ack["at_ns"]))
+        return waits
+
     def outages(self, subject, name=None):
         """Returns (name, from, to) for the rows of `run`'s list, without the startup."""
         if subject == "writes" and name and name.startswith("__consumer_offsets/"):  # The list has these as "coordinator".

@@ -6,7 +6,7 @@
 
 /* Failures in the order of their rows: one metric for each. */
 #define FAILURE_METRICS(X)                                                                         \
-    X(LEASE, "lease", "voters had recently heard from a leader and rejected the candidate")        \
+    X(LEASE, "lease", "voters still followed a leader and rejected the candidate")                 \
     X(LOG, "log", "the candidate's log was out of date")                                           \
     X(UNREACHABLE, "unreachable", "too few voters answered in time")                               \
     X(OVERTAKEN, "overtaken", "a higher term started")                                             \
