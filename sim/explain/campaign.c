@@ -305,8 +305,9 @@ static const char *group_text(const struct explain *explain, uint32_t at,
         JOIN(" ", names_text(explain, &group),
              phrase_text(explain, answer_phrases[answer].words, raft_set_count(&group)),
              reason_text(explain, at, first, &group));
+    enum request_outcome fate = vote_request_outcome(campaign, first);
     return SENTENCES(str("%s.", refusal),
-                     answer != ANSWER_CUT && answer != ANSWER_DOWN && !is_brief(explain)
+                     fate != ANSWER_CUT && fate != ANSWER_DOWN && !is_brief(explain)
                          ? delayed_vote_text(explain, at, first)
                          : "");
 }

@@ -31,7 +31,6 @@ bool timeline_tells_as_request(const struct timeline *timeline, const struct ser
            is_same_time(timeline->part.time, silence->wait.time);
 }
 
-/* A wait that began before an earlier success is dated, because that success may have a row. */
 const char *wait_clause(const struct service_wait *silence)
 {
     const struct wait wait = silence->wait;

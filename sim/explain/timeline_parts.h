@@ -105,7 +105,8 @@ void timeline_add_raft_events(struct timeline *timeline);
 bool timeline_is_about_wait(const struct timeline *timeline, const struct service_wait *silence);
 /* Returns true if the part is one slow request, whose row already tells the silence's wait. */
 bool timeline_tells_as_request(const struct timeline *timeline, const struct service_wait *silence);
-/* Returns words such as ", after a wait of 2 s" for the success that ended the silence, or "". */
+/* Returns words such as ", after a wait of 2 s" for the success that ended the silence, or "".
+ * A wait that began before an earlier success is dated, because that success may have a row. */
 const char *wait_clause(const struct service_wait *silence);
 /* Adds the waits and the failed or slow requests of Raft's clients. */
 void timeline_add_raft_clients(struct timeline *timeline);

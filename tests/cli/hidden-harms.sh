@@ -85,7 +85,7 @@ for command in run "sweep --runs 2" "test --runs 2"; do
     holds "$command shows its failed share" says_like "[0-9]+ % (of requests )?failed"
 done
 "$program" explain "$rotating" --runs 2 >"$folder/out"
-holds "explain shows its failed requests" says_like "[0-9]+ requests of client 1 to n1 failed"
+holds "explain shows its failed requests" says_like "[0-9]+ requests of client 1 (to n1 |sent by [0-9.]+ s )*failed"
 expect "  but an objective judges its failures" 1 "$program" run "$rotating" --objective 'client.failed_share<=5%'
 expect "a client that is never served fails" 1 "$program" run "$stuck" --strict --set 'timeline[0].at=1ms'
 

@@ -602,6 +602,8 @@ def voters_were_in_higher_term(ctx, voters):
 
 @checks_sentence("^{ns} (?:was|were) down[.]$")
 def voters_were_down(ctx, voters):
+    if not ctx.campaign:  # The sentence is about a lost quorum.
+        return all(not voters & state.up for state in ctx.states())
     return all(voter not in ctx.facts.state(ctx.campaign["at_ns"]).up
                or campaign_messages(ctx, "lost", "vote", node=ctx.node, to=voter, reason="receiver down")
                for voter in voters)
