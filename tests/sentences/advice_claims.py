@@ -15,7 +15,6 @@ Json = dict[str, Any]
 Sets = tuple[str, ...]
 Result = tuple[str, bool | None]
 
-FAILURES = ("command.refused", "command.unknown", "read.refused", "read.unknown", "produce.unknown")
 UNITS = {"": 1, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}
 # The start of an instruction, and what its --set values must contain.
 INSTRUCTIONS = {
@@ -95,9 +94,9 @@ class Case:
 
 # ---- the table ----
 
-def has_cells(run: Json, row: Json, titles: str, cells: str) -> bool:
+def has_cells(run: Json, titles: str, cells: str) -> bool:
     """Returns whether this seed's wait and counts in the printed cells are those of the run. They are the last cells."""
-    failed = sum(metric(run, name) for name in FAILURES) - row["this_seed"]["failed_at_start"]
+    failed = round(metric(run, "request.count") * metric(run, "request.failed_share"))
     waits = [metric(run, "client.wait_ms"), metric(run, "client.cold_start_wait_ms")]
     figures = {"longest wait": waits, "failed": [failed], "lost": [metric(run, "data.lost")]}
     for title, cell in zip(reversed(re.split(r"  +", titles)[1:]), reversed(re.split(r"  +", cells))):
@@ -134,7 +133,7 @@ def check_table(case: Case, text: str) -> Iterator[Result]:
         run = case.run(tuple(row["set"]))
         yield words, (row["text"] == " ".join(words.split()) and without_spaces(case.base * bool(row["kind"] != "as-written") + flags) ==
                          without_spaces(row["set"]) and does_what_it_says(row)
-                         and has_cells(run, row, titles, cells))
+                         and has_cells(run, titles, cells))
         if row["is_cause"] and re.search(r"^(Cause|Likely cause)", text, re.M):
             yield f"Cause: {row['cause']}", row["cause"] in " ".join(text.split()) and run["trace_hash"] != case.run(case.base)["trace_hash"]
         for note in row["notes"]:

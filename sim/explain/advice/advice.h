@@ -48,7 +48,7 @@ struct row {
     size_t note_count;
     uint64_t rank[6]; /* the keys by which changes are ordered */
     bool is_cause, is_enough_alone, is_harmless_alone;
-    bool is_remedy_obvious; /* it is then only in JSON */
+    bool is_remedy_obvious; /* it is then only for -v and JSON */
     bool is_shown;          /* without -v */
 };
 

@@ -99,7 +99,8 @@ static const char *notes_text(const struct explain *explain, const struct advice
     struct strs sentences = {0};
     if (row->kind == ROW_AS_WRITTEN)
         strs_add(&sentences, seeds_text(advice));
-    if (row->remedy && (row->is_cause || row->is_enough_alone) && !row->is_remedy_obvious)
+    if (row->remedy && (row->is_cause || row->is_enough_alone) &&
+        !(brief && row->is_remedy_obvious))
         add_once(&sentences, said, str("Remedy: %s.", str_lower_initial(row->remedy)));
     if (!brief && row->kind == ROW_WITHOUT && !row->is_cause && !row->is_enough_alone &&
         !goal_is_harmless(&advice->trials.goal))
