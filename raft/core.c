@@ -1,8 +1,9 @@
 /* The boundary of the built-in core; what a step changes, and what it then wants done. */
 #include "raft/core.h"
 
-#include <stdlib.h>
 #include <string.h>
+
+#include "raft/heap.h"
 
 struct raft_message *core_send(struct core *core, enum raft_message_kind kind, uint32_t to,
                                uint32_t body_size)
@@ -247,8 +248,7 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
 static void *open(void *memory, const struct raft_config *config,
                   const struct raft_durable *durable)
 {
-    struct core *core = memory ? memory : calloc(1, sizeof *core);
-    must(core != NULL);
+    struct core *core = memory ? memory : allocate(1, sizeof *core);
     memset(core, 0, offsetof(struct core, log));
     must(config->id > 0 && config->id <= RAFT_NODES_MAX);
     core->id = config->id;
@@ -301,8 +301,8 @@ static void shut(void *self)
     struct core *core = self;
     peers_close(core);
     log_close(&core->log);
-    free(core->reads);
-    free(core);
+    deallocate(core->reads);
+    deallocate(core);
 }
 
 static uint64_t election_due(const void *self)

@@ -54,8 +54,7 @@ static void unpack_block(const unsigned char *at, struct raft_entry *entries)
 static void begin_block(struct raft_ledger *ledger, size_t block)
 {
     if (!ledger->pages)
-        ledger->pages = malloc((LEDGER_PAGES + 1) * sizeof *ledger->pages);
-    must(ledger->pages != NULL);
+        ledger->pages = allocate_unset(LEDGER_PAGES + 1, sizeof *ledger->pages);
     for (size_t i = 0; block == 0 && i < LEDGER_PAGES; i++)
         ledger->pages[i].number = 0;
     ledger->pages[LEDGER_PAGES].chained = 0;
@@ -121,9 +120,9 @@ uint64_t ledger_hash_up_to(struct raft_ledger *ledger, uint64_t index)
 
 void ledger_close(struct raft_ledger *ledger)
 {
-    free(ledger->bytes);
-    free(ledger->blocks);
-    free(ledger->changes);
-    free(ledger->pages);
+    deallocate(ledger->bytes);
+    deallocate(ledger->blocks);
+    deallocate(ledger->changes);
+    deallocate(ledger->pages);
     *ledger = (struct raft_ledger){0};
 }

@@ -1,16 +1,15 @@
 #include "raft/log.h"
 
-#include <stdlib.h>
 #include <string.h>
 
+#include "raft/heap.h"
 #include "raft/minmax.h"
 
 static void add_change(struct raft_log *log, uint64_t index)
 {
     if (log->change_count == log->change_room) {
         log->change_room = log->change_room ? log->change_room * 2 : 8;
-        log->changes = realloc(log->changes, log->change_room * sizeof *log->changes);
-        must(log->changes != NULL);
+        log->changes = reallocate(log->changes, log->change_room, sizeof *log->changes);
     }
     log->changes[log->change_count++] = index;
 }
@@ -28,8 +27,7 @@ static void reserve(struct raft_log *log, uint64_t count)
     size_t room = log->room ? log->room : 16;
     while (room < count)
         room *= 2;
-    struct raft_entry *entries = realloc(log->entries, room * sizeof *entries);
-    must(entries != NULL);
+    struct raft_entry *entries = reallocate(log->entries, room, sizeof *entries);
     log->entries = entries;
     log->room = room;
 }
@@ -144,7 +142,7 @@ uint64_t log_seek_term(const struct raft_log *log, uint64_t index, uint64_t term
 
 void log_close(struct raft_log *log)
 {
-    free(log->entries);
-    free(log->changes);
+    deallocate(log->entries);
+    deallocate(log->changes);
     *log = (struct raft_log){.first = 1};
 }

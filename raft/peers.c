@@ -1,13 +1,13 @@
 /* Who takes part, as a compact list by ascending id and a table from id to place. */
 #include "raft/core.h"
 
-#include <stdlib.h>
 #include <string.h>
+
+#include "raft/heap.h"
 
 static void *grown(void *array, size_t count, size_t size)
 {
-    void *more = realloc(array, count * size);
-    must(more != NULL);
+    void *more = reallocate(array, count, size);
     return more;
 }
 
@@ -108,17 +108,17 @@ void peers_reseat(struct core *core, const struct raft_set *fresh)
         if (peer && !raft_set_has(fresh, before[i].id))
             carry_over(core, peer, &before[i]);
         else
-            free(before[i].inflight.last);
+            deallocate(before[i].inflight.last);
     }
-    free(before);
+    deallocate(before);
     core->timer.changed = true; /* it may campaign now, or not any more */
 }
 
 void peers_close(struct core *core)
 {
     for (uint32_t i = 0; i < core->peer_room; i++)
-        free(core->peers[i].inflight.last);
-    free(core->peers);
-    free(core->voters);
-    free(core->slots);
+        deallocate(core->peers[i].inflight.last);
+    deallocate(core->peers);
+    deallocate(core->voters);
+    deallocate(core->slots);
 }

@@ -1,9 +1,8 @@
 #include "raft/progress.h"
 
+#include "raft/heap.h"
 #include "raft/minmax.h"
 #include "raft/must.h"
-
-#include <stdlib.h>
 
 static uint64_t *slot(const struct inflight *inflight, uint32_t n)
 {
@@ -13,11 +12,10 @@ static uint64_t *slot(const struct inflight *inflight, uint32_t n)
 static void grow(struct inflight *inflight)
 {
     uint32_t room = inflight->room ? inflight->room * 2 : 4;
-    uint64_t *last = malloc(room * sizeof *last);
-    must(last != NULL);
+    uint64_t *last = allocate_unset(room, sizeof *last);
     for (uint32_t i = 0; i < inflight->count; i++)
         last[i] = *slot(inflight, i);
-    free(inflight->last);
+    deallocate(inflight->last);
     inflight->last = last;
     inflight->room = room;
     inflight->start = 0;

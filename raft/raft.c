@@ -1,9 +1,9 @@
 #include "raft/raft.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "raft/chance.h"
+#include "raft/heap.h"
 #include "raft/minmax.h"
 
 uint32_t raft_set_count(const struct raft_set *set)
@@ -56,8 +56,7 @@ static void *grow(void *array, size_t *room, size_t need, size_t size)
     if (need <= *room)
         return array;
     *room = need * 2 < 16 ? 16 : need * 2;
-    void *grown = realloc(array, *room * size);
-    must(grown != NULL);
+    void *grown = reallocate(array, *room, size);
     return grown;
 }
 
@@ -98,10 +97,10 @@ void raft_output_read(struct raft_output *output, struct raft_read read)
 
 void raft_output_close(struct raft_output *output)
 {
-    free(output->messages);
-    free(output->bodies);
-    free(output->notes);
-    free(output->reads);
+    deallocate(output->messages);
+    deallocate(output->bodies);
+    deallocate(output->notes);
+    deallocate(output->reads);
     *output = (struct raft_output){0};
 }
 

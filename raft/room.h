@@ -3,9 +3,9 @@
 #define RAFT_ROOM_H
 
 #include <stddef.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "raft/heap.h"
 #include "raft/must.h"
 
 /* The array with room for `need` items, moved if it had to grow: then by doubling, so that growing
@@ -16,8 +16,7 @@ static inline void *room_for(void *array, size_t *room, size_t need, size_t size
         return array;
     size_t grown = *room * 2 < need ? need : *room * 2;
     *room = grown < 16 ? 16 : grown;
-    array = realloc(array, *room * size);
-    must(array != NULL);
+    array = reallocate(array, *room, size);
     return array;
 }
 
@@ -26,10 +25,9 @@ static inline void *room_cleared(void *array, size_t *room, size_t need, size_t 
 {
     if (need < *room)
         return memset(array, 0, need * size);
-    free(array);
+    deallocate(array);
     *room = need + 1;
-    array = calloc(*room, size);
-    must(array != NULL);
+    array = allocate(*room, size);
     return array;
 }
 

@@ -1,8 +1,6 @@
 /* leader_election.rs and raft_metadata.rs of Chronik Stream. */
 #include "raft/electors/chronik.h"
 
-#include <stdlib.h>
-
 #include "raft/room.h"
 
 /* integrated_server.rs asks once a second whether there is a leader. */
@@ -11,8 +9,7 @@
 struct chronik *chronik_open(struct chronik *chronik, const struct elector_config *config)
 {
     if (!chronik) {
-        chronik = calloc(1, sizeof *chronik);
-        must(chronik != NULL);
+        chronik = allocate(1, sizeof *chronik);
     }
     chronik->config = *config;
     chronik->leads = false;
@@ -28,10 +25,10 @@ void chronik_close(void *self)
 {
     struct chronik *chronik = self;
     silence_close(&chronik->heard);
-    free(chronik->watch);
-    free(chronik->watched);
-    free(chronik->due);
-    free(chronik);
+    deallocate(chronik->watch);
+    deallocate(chronik->watched);
+    deallocate(chronik->due);
+    deallocate(chronik);
 }
 
 bool chronik_acts(const struct chronik *chronik)

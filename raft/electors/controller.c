@@ -1,7 +1,6 @@
 /* The office: taking it, proposing, what is not taken, and time. */
 #include "raft/electors/controller.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "raft/chance.h"
@@ -317,8 +316,7 @@ static void step(void *self, const struct elector_input *input, struct elector_o
 
 static void *open_controller(void *memory, const struct elector_config *config)
 {
-    struct controller *controller = memory ? memory : calloc(1, sizeof *controller);
-    must(controller != NULL);
+    struct controller *controller = memory ? memory : allocate(1, sizeof *controller);
     controller->config = *config;
     controller->leads = controller->active = false;
     return controller;
@@ -329,10 +327,10 @@ static void close_controller(void *self)
     struct controller *controller = self;
     metadata_close(&controller->ahead);
     silence_close(&controller->contact);
-    free(controller->greetings);
-    free(controller->live);
-    free(controller->order);
-    free(controller);
+    deallocate(controller->greetings);
+    deallocate(controller->live);
+    deallocate(controller->order);
+    deallocate(controller);
 }
 
 const struct elector_rules elector_kraft = {

@@ -1,6 +1,5 @@
 #include "raft/electors/elector.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "raft/must.h"
@@ -59,7 +58,7 @@ void elector_output_note(struct elector_output *output, struct elector_note note
 
 void elector_output_close(struct elector_output *output)
 {
-    free(output->commands);
-    free(output->notes);
+    deallocate(output->commands);
+    deallocate(output->notes);
     *output = (struct elector_output){0};
 }

@@ -1,7 +1,6 @@
 /* Epochs count as in Kafka (PartitionRegistration.merge, ReplicationControlManager). */
 #include "raft/electors/metadata.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "raft/chance.h"
@@ -35,8 +34,8 @@ void metadata_open(struct metadata *metadata, const struct metadata_layout *layo
 
 void metadata_close(struct metadata *metadata)
 {
-    free(metadata->partitions);
-    free(metadata->brokers);
+    deallocate(metadata->partitions);
+    deallocate(metadata->brokers);
     *metadata = (struct metadata){0};
 }
 

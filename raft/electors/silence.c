@@ -1,7 +1,5 @@
 #include "raft/electors/silence.h"
 
-#include <stdlib.h>
-
 #include "raft/room.h"
 
 void silence_open(struct silence *silence, uint32_t items, uint32_t lists)
@@ -18,8 +16,8 @@ void silence_open(struct silence *silence, uint32_t items, uint32_t lists)
 
 void silence_close(struct silence *silence)
 {
-    free(silence->items);
-    free(silence->lists);
+    deallocate(silence->items);
+    deallocate(silence->lists);
     *silence = (struct silence){0};
 }
 

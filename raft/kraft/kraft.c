@@ -1,8 +1,9 @@
 /* Implements the raft.h backend interface for KRaft, and collects each step's disk write. */
 #include "raft/kraft/kraft.h"
 
-#include <stdlib.h>
 #include <string.h>
+
+#include "raft/heap.h"
 
 void kraft_report_event(struct kraft *kraft, struct raft_note note)
 {
@@ -233,8 +234,7 @@ static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *led
 static void *open_backend(void *memory, const struct raft_config *config,
                           const struct raft_durable *durable)
 {
-    struct kraft *kraft = memory ? memory : calloc(1, sizeof *kraft);
-    must(kraft != NULL);
+    struct kraft *kraft = memory ? memory : allocate(1, sizeof *kraft);
     must(config->options.tick_ns == 0 && config->options.candidate_min > 0);
     memset(kraft, 0, offsetof(struct kraft, log));
     kraft->id = config->id;
@@ -284,10 +284,10 @@ static void close_backend(void *self)
 {
     struct kraft *kraft = self;
     log_close(&kraft->log);
-    free(kraft->batch);
-    free(kraft->parked);
-    free(kraft->voters);
-    free(kraft);
+    deallocate(kraft->batch);
+    deallocate(kraft->parked);
+    deallocate(kraft->voters);
+    deallocate(kraft);
 }
 
 static uint64_t election_deadline_ns(const void *self)

@@ -1,6 +1,5 @@
 #include "sim/base/arena.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/system.h"
@@ -50,7 +49,7 @@ void arena_close(struct arena *arena)
 {
     for (struct arena_block *block = arena->blocks, *next; block; block = next) {
         next = block->next;
-        free(block);
+        deallocate(block);
     }
     *arena = (struct arena){0};
 }

@@ -2,7 +2,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/escape.h"
@@ -27,34 +26,19 @@ bool refuse(struct error *error, const char *format, ...)
     return false;
 }
 
-void *allocate(size_t count, size_t size)
-{
-    void *memory = calloc(count ? count : 1, size ? size : 1);
-    must(memory != NULL);
-    return memory;
-}
-
-void *allocate_unset(size_t count, size_t size)
-{
-    must(size && count < SIZE_MAX / size);
-    void *memory = malloc(count ? count * size : 1);
-    must(memory != NULL);
-    return memory;
-}
-
 char *copy_text(const char *text)
 {
     size_t size = strlen(text) + 1;
-    return memcpy(allocate(size, 1), text, size);
+    void *copy;
+    IN_HEAP(NULL, copy = allocate(size, 1)); /* as for all text; see text.c */
+    return memcpy(copy, text, size);
 }
 
 /* Not inlined, which keeps make_room short. */
 __attribute__((noinline)) static void *grow(void *array, size_t *room, size_t need, size_t size)
 {
     *room = need * 2 < 16 ? 16 : need * 2;
-    void *grown = realloc(array, *room * size);
-    must(grown != NULL);
-    return grown;
+    return reallocate(array, *room, size);
 }
 
 void *make_room(void *array, size_t *room, size_t need, size_t size)
@@ -120,7 +104,7 @@ void stable_sort(void *items, size_t count, size_t size, int (*compare)(const vo
         memcpy(to, spare, size);
     }
     if (order != few)
-        free(order);
+        deallocate(order);
 }
 
 int compare_numbers(const void *a, const void *b)

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "raft/heap.h"
 #include "raft/minmax.h"
 #include "raft/must.h"
 
@@ -31,12 +32,6 @@ struct error {
 /* Writes the sentence, on one line and without control characters, whatever it quotes. Returns
  * false, so that a refusal is one statement. */
 bool refuse(struct error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-/* Zeroed memory, never NULL: without memory the program ends with status 70. */
-void *allocate(size_t count, size_t size);
-
-/* The same without zeroing, for large arrays that are filled at once. */
-void *allocate_unset(size_t count, size_t size);
 
 /* A copy of the text; the caller frees it. */
 char *copy_text(const char *text);

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <iconv.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define UTF8_MARK "\xef\xbb\xbf"
@@ -144,5 +143,5 @@ void decode_close(struct byte_stream *text)
     struct decoder *decoder = text->state;
     if (decoder->converts)
         iconv_close(decoder->converter);
-    free(decoder);
+    deallocate(decoder);
 }

@@ -1,7 +1,5 @@
 #include "sim/base/distribution.h"
 
-#include <stdlib.h>
-
 #include "sim/base/quantile_tables.h"
 
 /* Fixed-point logarithms to base 2: those of draws, and exponents. */
@@ -411,8 +409,8 @@ void distribution_close(struct distribution *distribution)
 {
     for (size_t i = 0; distribution->parts && i < distribution->count; i++)
         distribution_close(&distribution->parts[i]);
-    free(distribution->parts);
-    free(distribution->upto);
-    free(distribution->samples);
+    deallocate(distribution->parts);
+    deallocate(distribution->upto);
+    deallocate(distribution->samples);
     *distribution = (struct distribution){0};
 }

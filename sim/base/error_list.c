@@ -1,6 +1,5 @@
 #include "sim/base/error_list.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* Compares only the position and the message. The key path is ignored, because YAML aliases make
@@ -24,7 +23,7 @@ void error_list_add(struct error_list *errors, const struct place *place, const 
     for (; wanted && at < errors->count && errors->items[at].order <= added.order; at++)
         wanted = !is_same_error(&errors->items[at], &added);
     if (!wanted) {
-        free(added.text);
+        deallocate(added.text);
         return;
     }
     if (errors->count == 0)
@@ -52,7 +51,7 @@ void error_list_write(const struct error_list *errors, const char *file, struct 
 void error_list_close(struct error_list *errors)
 {
     for (size_t i = 0; i < errors->count; i++)
-        free(errors->items[i].text);
-    free(errors->items);
+        deallocate(errors->items[i].text);
+    deallocate(errors->items);
     *errors = (struct error_list){0};
 }

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -64,9 +63,9 @@ static int create(const char *path)
 
 static void forget(struct file_out *file)
 {
-    free(file->path);
-    free(file->place);
-    free(file->beside);
+    deallocate(file->path);
+    deallocate(file->place);
+    deallocate(file->beside);
     *file = (struct file_out){0};
 }
 

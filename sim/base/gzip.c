@@ -1,6 +1,5 @@
 #include "sim/base/gzip.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
 
@@ -57,5 +56,5 @@ void gzip_close(struct byte_stream *stream)
 {
     struct gzip *gzip = stream->state;
     inflateEnd(&gzip->z);
-    free(gzip);
+    deallocate(gzip);
 }

@@ -1,7 +1,5 @@
 #include "sim/base/interval.h"
 
-#include <stdlib.h>
-
 void intervals_clear(struct intervals *intervals)
 {
     intervals->count = 0;
@@ -42,6 +40,6 @@ uint64_t intervals_sum(const struct intervals *intervals, uint64_t from_ns, uint
 
 void intervals_close(struct intervals *intervals)
 {
-    free(intervals->items);
+    deallocate(intervals->items);
     *intervals = (struct intervals){0};
 }

@@ -1,7 +1,6 @@
 #include "sim/base/json.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/str.h"
@@ -78,7 +77,7 @@ void json_rename(cJSON *member, const char *key)
 {
     char *copy = copy_text(key); /* `key` may be the old key itself. */
     if (!(member->type & cJSON_StringIsConst))
-        free(member->string);
+        deallocate(member->string);
     member->type &= ~cJSON_StringIsConst;
     member->string = copy;
 }
@@ -165,7 +164,7 @@ static const cJSON *second_of_name(const cJSON *object)
     for (size_t i = 1; i < count && !found; i++)
         if (strcmp(members[i]->string, members[i - 1]->string) == 0)
             found = members[i];
-    free(members);
+    deallocate(members);
     return found;
 }
 
@@ -218,7 +217,7 @@ bool json_open(struct json *json, const char *file, const char *text, size_t siz
 void json_close(struct json *json)
 {
     cJSON_Delete(json->root);
-    free(json->marks);
+    deallocate(json->marks);
     *json = (struct json){0};
 }
 

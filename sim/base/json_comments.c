@@ -2,7 +2,6 @@
  * then reads the result, and its lines and columns still match the file. */
 #include "sim/base/json_comments.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static bool is_space(char byte)
@@ -87,7 +86,7 @@ bool json_open_commented(struct json *json, const char *file, const char *text, 
         refuse(error, "%.120s:%u:%u: invalid JSON: this comment has no closing */", file, spot.line,
                spot.column);
     }
-    free(strict);
+    deallocate(strict);
     return ok;
 }
 

@@ -1,6 +1,5 @@
 #include "sim/base/json_yaml.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <yaml.h>
 
@@ -347,7 +346,7 @@ static bool load_member(struct loader *loader, cJSON *object, unsigned depth, cJ
         cJSON_AddItemToObject(hidden ? loader->merged : object, key, value);
         *merges = is_merge ? value : *merges;
     }
-    free(key);
+    deallocate(key);
     return value != NULL;
 }
 
@@ -478,7 +477,7 @@ static bool check_size_as_json(struct json *json, struct error *error)
 {
     char *text = json_text(json->root);
     json->size = max_u64(json->size, strlen(text));
-    free(text);
+    deallocate(text);
     return json->size <= SCAN_SIZE_MAX ||
            refuse(error,
                   "%.120s: the file is larger than the limit of 16 MiB when converted to JSON",
@@ -504,6 +503,6 @@ bool json_open_yaml(struct json *json, const char *file, const char *text, size_
     yaml_parser_delete(&loader.parser);
     map_close(&loader.anchors);
     cJSON_Delete(loader.merged);
-    free(loader.marks);
+    deallocate(loader.marks);
     return ok && json_keys_differ(json, error) && check_size_as_json(json, error);
 }

@@ -1,6 +1,6 @@
 #include "sim/base/map.h"
 
-#include <stdlib.h>
+#include <string.h>
 
 /* Neighbours in `a` stand side by side: terms and indexes come in order. */
 enum { MAP_ROOM_MIN = 64, NEIGHBOURS = 8 };
@@ -32,7 +32,7 @@ __attribute__((noinline)) static void grow(struct map *map)
     for (size_t i = 0; i < old.room; i++)
         if (in_use(&old, &old.slots[i]))
             *seek(map, old.slots[i].a, old.slots[i].b) = old.slots[i];
-    free(old.slots);
+    deallocate(old.slots);
 }
 
 void map_clear(struct map *map)
@@ -77,8 +77,15 @@ void map_remove(struct map *map, uint64_t a, uint64_t b)
     }
 }
 
+void map_copy(struct map *to, const struct map *from)
+{
+    struct map_slot *slots = reallocate(to->slots, from->room, sizeof *slots);
+    *to = *from;
+    to->slots = from->room ? memcpy(slots, from->slots, from->room * sizeof *slots) : slots;
+}
+
 void map_close(struct map *map)
 {
-    free(map->slots);
+    deallocate(map->slots);
     *map = (struct map){0};
 }

@@ -25,6 +25,7 @@ uint64_t *map_find(const struct map *map, uint64_t a, uint64_t b);
 uint64_t *map_put(struct map *map, uint64_t a, uint64_t b, uint64_t value);
 /* Forgets (a, b), if the map has it. */
 void map_remove(struct map *map, uint64_t a, uint64_t b);
+void map_copy(struct map *to, const struct map *from);
 void map_close(struct map *map);
 
 #endif

@@ -1,7 +1,5 @@
 #include "sim/base/packed.h"
 
-#include <stdlib.h>
-
 #include "raft/varint.h"
 
 enum {
@@ -125,7 +123,7 @@ static void *pack_page(const struct row_type *type, void *rows)
     for (size_t offset = 0; offset < type->size; offset += 4)
         at = pack_column(at, (unsigned char *)rows + offset, type->size);
     void *bytes = memcpy(allocate((size_t)(at - buffer), 1), buffer, (size_t)(at - buffer));
-    free(buffer);
+    deallocate(buffer);
     return bytes;
 }
 
@@ -153,7 +151,7 @@ static void repack_oldest_pages(struct packed_pages *pages, const struct row_typ
         struct page *page = &pages->items[pages->open[i]];
         void *rows = page->bytes;
         *page = (struct page){.bytes = pack_page(type, rows)};
-        free(rows);
+        deallocate(rows);
     }
     memmove(pages->open, pages->open + closed, count * sizeof *pages->open);
     pages->open_count = count;
@@ -171,7 +169,7 @@ static void open_page(struct packed_pages *pages, const struct row_type *type, s
     repack_oldest_pages(pages, type, pages->open_max - 1);
     void *bytes = pages->items[number].bytes;
     pages->items[number] = (struct page){.bytes = unpack_page(type, bytes), .open = true};
-    free(bytes);
+    deallocate(bytes);
     pages->open =
         make_room(pages->open, &pages->open_room, pages->open_count + 1, sizeof *pages->open);
     pages->open[pages->open_count++] = number;
@@ -251,7 +249,7 @@ static void drop_pages_from(struct packed_pages *pages, size_t count)
             pages->open[kept++] = pages->open[i];
     pages->open_count = kept;
     while (pages->count > count)
-        free(pages->items[--pages->count].bytes);
+        deallocate(pages->items[--pages->count].bytes);
 }
 
 void packed_truncate(struct packed *array, const struct row_type *type, uint64_t count)
@@ -273,9 +271,9 @@ void packed_clear(struct packed *array)
     if (!array->pages)
         return;
     drop_pages_from(array->pages, 0);
-    free(array->pages->items);
-    free(array->pages->open);
-    free(array->pages);
+    deallocate(array->pages->items);
+    deallocate(array->pages->open);
+    deallocate(array->pages);
     array->pages = NULL;
 }
 
@@ -283,6 +281,6 @@ void packed_close(struct packed *array)
 {
     packed_clear(array);
     if (!array->is_in_arena)
-        free(array->recent);
+        deallocate(array->recent);
     *array = (struct packed){0};
 }

@@ -3,7 +3,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -20,8 +19,8 @@ void paths_add(struct paths *paths, const char *path)
 void paths_close(struct paths *paths)
 {
     for (size_t i = 0; i < paths->count; i++)
-        free(paths->items[i]);
-    free(paths->items);
+        deallocate(paths->items[i]);
+    deallocate(paths->items);
     *paths = (struct paths){0};
 }
 

@@ -1,7 +1,6 @@
 #include "sim/base/sampling.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 #ifdef __clang__
 #pragma STDC FP_CONTRACT OFF
@@ -129,7 +128,7 @@ uint64_t effective_size_finish(struct size_estimator *size_estimator)
         for (size_t i = 0; i < LIMITS; i++)
             run_hits_add(&sums[i], size_estimator->runs[run].above[i],
                          size_estimator->runs[run].count);
-    free(size_estimator->runs);
+    deallocate(size_estimator->runs);
     if (sums[0].count == 0)
         return 0;
     double effective = effective_size(&sums[0]);

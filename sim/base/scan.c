@@ -367,7 +367,7 @@ bool scan_open(struct scan *scan, const char *text, size_t size)
 
 void scan_close(struct scan *scan)
 {
-    free(scan->marks);
+    deallocate(scan->marks);
     *scan = (struct scan){0};
 }
 

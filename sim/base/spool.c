@@ -1,6 +1,5 @@
 #include "sim/base/spool.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -97,9 +96,9 @@ void spool_close(struct spool *spool)
 {
     for (size_t i = 0; i < spool->block_count; i++)
         if (spool->blocks[i].kind == BLOCK_IN_MEMORY)
-            free(spool->blocks[i].items);
-    free(spool->blocks);
-    free(spool->items);
+            deallocate(spool->blocks[i].items);
+    deallocate(spool->blocks);
+    deallocate(spool->items);
     *spool = (struct spool){0};
 }
 

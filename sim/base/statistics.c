@@ -103,7 +103,7 @@ void statistics_sort(double *items, size_t count)
     }
     size_t(*digits)[DIGIT_VALUES] = allocate(DIGITS, sizeof *digits);
     if (sort_counts(items, count, digits[0])) {
-        free(digits);
+        deallocate(digits);
         return;
     }
     double *room = allocate(count, sizeof *room);
@@ -119,8 +119,8 @@ void statistics_sort(double *items, size_t count)
     }
     for (size_t i = 0; i < count; i++)
         store(&items[i], bits_of(load(&from[i])));
-    free(room);
-    free(digits);
+    deallocate(room);
+    deallocate(digits);
 }
 
 /* Hoare's FIND. After too many bad pivots it sorts the rest, so no order takes quadratic time. */

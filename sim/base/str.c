@@ -12,7 +12,8 @@ static struct {
 
 static void *give_to_scope(void *block)
 {
-    blocks.items = make_room(blocks.items, &blocks.room, blocks.count + 1, sizeof *blocks.items);
+    IN_HEAP(NULL, blocks.items = make_room(blocks.items, &blocks.room, blocks.count + 1,
+                                           sizeof *blocks.items));
     return blocks.items[blocks.count++] = block;
 }
 
@@ -31,11 +32,11 @@ void str_scope_end(struct str_scope scope)
 void *str_scope_grow(void *items, size_t count, size_t size)
 {
     enum { FIRST_ROOM = 4 }; /* the room doubles, so it is always a power of two */
-    if (count == 0)
-        return give_to_scope(allocate(FIRST_ROOM, size));
-    if (count < FIRST_ROOM || count & (count - 1))
+    if (count && (count < FIRST_ROOM || count & (count - 1)))
         return items;
-    return memcpy(give_to_scope(allocate(2 * count, size)), items, count * size);
+    void *grown;
+    IN_HEAP(NULL, grown = give_to_scope(allocate(count ? 2 * count : FIRST_ROOM, size)));
+    return count ? memcpy(grown, items, count * size) : grown;
 }
 
 const char *str_take(struct text *text)

@@ -33,7 +33,7 @@ static void read_two_numbers(const char *folder, const char *name, int64_t numbe
     char *content = file_text(path_join(folder, name).text), *at = content;
     for (int i = 0; i < 2; i++)
         numbers[i] = at ? strtoll(at, &at, 10) : 0;
-    free(content);
+    deallocate(content);
 }
 
 /* Returns one cgroup's quota in CPUs, rounded up, or UINT32_MAX if it has none. */
@@ -78,7 +78,7 @@ uint32_t system_cpu_limit(const char *root)
         if (is_v2 || (cpu && cpu < cgroup))
             limit = min_u64(limit, smallest_quota(root, cgroup + 1, is_v2));
     }
-    free(lines);
+    deallocate(lines);
     return (uint32_t)limit;
 }
 
@@ -144,7 +144,7 @@ static bool resolve_path(char *path, size_t size)
 {
     char *real = realpath(path, NULL);
     bool fits = real && (size_t)snprintf(path, size, "%s", real) < size;
-    free(real);
+    deallocate(real);
     return fits;
 }
 

@@ -7,10 +7,18 @@
 
 #include "sim/base/escape.h"
 
+/* Text is no part of a run's state, and may outlive a run, so it belongs to no heap. */
+static void make_room_for(struct text *text, size_t more)
+{
+    size_t need = text->count + more + 1;
+    if (need > text->room)
+        IN_HEAP(NULL, text->data = make_room(text->data, &text->room, need, 1));
+}
+
 void text_bytes(struct text *text, const char *bytes, size_t count)
 {
     must(count < SIZE_MAX / 4);
-    text->data = make_room(text->data, &text->room, text->count + count + 1, 1);
+    make_room_for(text, count);
     memcpy(text->data + text->count, bytes, count);
     text->count += count;
     text->data[text->count] = '\0';
@@ -23,7 +31,7 @@ void text_add_list(struct text *text, const char *format, va_list arguments)
     char brief[256]; /* most texts fit, and are formatted only once */
     int size = vsnprintf(brief, sizeof brief, format, arguments);
     must(size >= 0);
-    text->data = make_room(text->data, &text->room, text->count + (size_t)size + 1, 1);
+    make_room_for(text, (size_t)size);
     if ((size_t)size < sizeof brief)
         memcpy(text->data + text->count, brief, (size_t)size + 1);
     else

@@ -290,7 +290,7 @@ static void listen_to_all(struct crew *crew)
     for (uint32_t i = 0; any > 0 && i < crew->count; i++)
         if (ready[i].revents)
             hear(crew, &crew->workers[i]);
-    free(ready);
+    deallocate(ready);
 }
 
 static void look_around(struct crew *crew)
@@ -330,10 +330,10 @@ static void dismiss(struct crew *crew)
             while (waitpid(worker->pid, NULL, 0) < 0 && errno == EINTR)
                 continue;
         }
-        free(worker->inbox.data);
+        deallocate(worker->inbox.data);
     }
-    free(crew->workers);
-    free(crew->again);
+    deallocate(crew->workers);
+    deallocate(crew->again);
 }
 
 uint64_t workers_run(const struct workers *plan)

@@ -1,7 +1,6 @@
 #include "sim/cluster/stream.h"
 
 #include <stdarg.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/epochs.h"
@@ -32,11 +31,11 @@ void stream_free(struct stream *stream)
     while (stream->first.next) {
         struct subscription_group *group = stream->first.next;
         stream->first.next = group->next;
-        free(group);
+        deallocate(group);
     }
-    free(stream->damage);
-    free(stream->user_lines);
-    free(stream->accepted);
+    deallocate(stream->damage);
+    deallocate(stream->user_lines);
+    deallocate(stream->accepted);
 }
 
 /* Passes the trace event to those observers in one subscription group that subscribed to its
@@ -93,6 +92,14 @@ find_or_add_group_with_room(struct subscription_group *group, const uint8_t *kin
     return group;
 }
 
+static void notify_outsider(void *subscription, const struct cluster_state *cluster,
+                            const struct record *record)
+{
+    const struct subscription *outsider = subscription;
+    if (!cluster->stream->is_branch)
+        IN_HEAP(NULL, outsider->observe(outsider->state, cluster, record));
+}
+
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription)
 {
@@ -102,6 +109,10 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
     if (group->count >= FORWARDER)
         group = find_or_add_group_with_room(group, kinds, messages);
     const uint32_t position = group->count++;
+    if (heap_in_use() != cluster->stream->heap) {
+        group->outsiders[position] = subscription;
+        subscription = (struct subscription){notify_outsider, .state = &group->outsiders[position]};
+    }
     group->subscriptions[position] = subscription;
     subscribe_slot_to_kinds(group, position, kinds, messages);
 }

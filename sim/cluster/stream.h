@@ -82,6 +82,7 @@ enum { GROUP_SIZE = 64 };
 struct subscription_group {
     uint64_t audience[AUDIENCES]; /* a mask of subscriptions for each audience_of() index */
     struct subscription subscriptions[GROUP_SIZE];
+    struct subscription outsiders[GROUP_SIZE]; /* see cluster_subscribe */
     uint32_t count;
     struct subscription_group *next; /* in use if count is GROUP_SIZE; kept for the next run */
 };
@@ -115,6 +116,8 @@ struct stream {
     /* Schedules an event at `at_ns` in the driver, which runs the simulated or real cluster. */
     void (*alarm)(void *driver, uint64_t at_ns);
     void *driver;
+    struct heap *heap; /* has the run's whole state; NULL if that cannot be saved */
+    bool is_branch;    /* the run continues from a saved state */
 };
 
 /* Resets the stream for a new run, and removes all subscriptions. */
@@ -142,7 +145,8 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
 }
 
 /* Subscribes an observer to the kinds of trace event in `kinds` (see KINDS); NULL means none.
- * Observers are called in the order in which they subscribed, and their number is unlimited. */
+ * Observers are called in the order in which they subscribed, and their number is unlimited.
+ * One that subscribes from outside the run's heap is called outside it, and sees no branch. */
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription);
 /* Subscribes an observer to the steps of all nodes. A run has at most one. */

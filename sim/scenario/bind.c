@@ -1,7 +1,6 @@
 #include "sim/scenario/bind.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/escape.h"
@@ -525,7 +524,7 @@ bool bind_fields(struct reader *reader, const cJSON *object, const struct field 
 
 static void close_targets(struct targets *targets)
 {
-    free(targets->items);
+    deallocate(targets->items);
     *targets = (struct targets){0};
 }
 
@@ -533,7 +532,7 @@ static void close_sides(struct sides *sides)
 {
     for (uint32_t i = 0; i < sides->count; i++)
         close_targets(&sides->items[i]);
-    free(sides->items);
+    deallocate(sides->items);
     *sides = (struct sides){0};
 }
 
@@ -541,7 +540,7 @@ static void close_changes(struct option_changes **changes)
 {
     if (*changes)
         options_close(*changes);
-    free(*changes);
+    deallocate(*changes);
     *changes = NULL;
 }
 
@@ -550,7 +549,7 @@ void bind_close(const struct field *fields, void *target)
     for (const struct field *field = fields; field && field->name; field++) {
         void *member = (char *)target + field->offset;
         if (field->kind == FIELD_TEXT)
-            free(*(char **)member);
+            deallocate(*(char **)member);
         else if (field->kind == FIELD_DISTRIBUTION)
             distribution_close(member);
         else if (field->kind == FIELD_TARGETS)

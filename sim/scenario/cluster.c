@@ -1,6 +1,5 @@
 /* The part "cluster": its table, raft options and starts; sim/scenario/nodes.c has the nodes. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"
@@ -284,7 +283,7 @@ static bool read_raft(struct reader *reader, const cJSON *value, void *member)
     for (uint32_t id = 1; id <= scenario->node_count && ok; id++)
         keep_options(&scenario->nodes[id], &options);
     if (ok && (changes.preset || timers_differ(&options.raft, &before.raft))) {
-        free(scenario->preset);
+        deallocate(scenario->preset);
         scenario->preset = changes.preset ? copy_text(changes.preset->name) : NULL;
         scenario->preset_alias =
             preset_alias_find(cJSON_GetStringValue(json_member(value, "preset")));
@@ -323,7 +322,7 @@ static bool read_override(struct reader *reader, const cJSON *value)
     }
     if (!named)
         bind_members(reader, value, &(struct binding){override_fields, &unnamed}, 1);
-    free(unnamed.first_terms);
+    deallocate(unnamed.first_terms);
     options_close(&changes);
     return ok && own;
 }
@@ -384,7 +383,7 @@ static bool check_start(struct reader *reader, const cJSON *value, struct node_p
 static bool read_start(struct reader *reader, const cJSON *value, void *member)
 {
     struct node_plan *node = member;
-    free(node->first_terms);
+    deallocate(node->first_terms);
     node->first_terms = NULL;
     node->first_count = 0;
     node->first_term = node->start_ns = 0;

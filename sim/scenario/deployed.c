@@ -517,7 +517,7 @@ static size_t rate_files_for_preset(const struct deployment *deployment, const c
         fit += lookup->shape.facts[part].state != SHAPE_NOT_STATED;
     fit = lookup->relevance == FILE_OF_SYSTEM ? fit + lookup->found_count : 0;
     lookup_close(lookup);
-    free(other);
+    deallocate(other);
     return fit;
 }
 
@@ -666,7 +666,7 @@ static bool gather_replaced_files(struct deployment *deployment, struct gathered
     char *path = path_given(deployment->json, replaced);
     bool ok = gather_files(files, &deployment->lookup, path, error);
     deployment->beats_scenario = is_from_flag(deployment->json, replaced);
-    free(path);
+    deallocate(path);
     return ok;
 }
 
@@ -684,7 +684,7 @@ static bool select_model(struct deployment *deployment, const struct gathered_fi
         memset(lookup, 0, sizeof *lookup);
         lookup->file = file;
         lookup->preset = selected;
-        free(deployment->topics);
+        deallocate(deployment->topics);
         deployment->topic_count = 0;
         list_settings_to_search(deployment);
     }
@@ -821,10 +821,10 @@ bool settings_file_apply_and_extract(struct json *json, const char *const *more_
     if (values)
         memcpy(values, deployment->values, sizeof deployment->values);
     lookup_close(&deployment->lookup);
-    free(deployment->topics);
+    deallocate(deployment->topics);
     paths_close(&deployment->overridden);
-    free(deployment);
-    free(path);
+    deallocate(deployment);
+    deallocate(path);
     return ok;
 }
 
@@ -1217,9 +1217,9 @@ static bool apply_assignments(struct json *json, struct assignments all, struct 
     bool ok =
         apply_group(deployment, &all, true, error) && apply_group(deployment, &all, false, error);
     paths_close(&deployment->overridden);
-    free(deployment->topics);
-    free(deployment);
-    free(all.items);
+    deallocate(deployment->topics);
+    deallocate(deployment);
+    deallocate(all.items);
     return ok;
 }
 
@@ -1334,7 +1334,7 @@ bool check_settings_file_not_empty(const struct scenario *scenario, struct error
 
 void scenario_ignore_unknown_facts(struct scenario *scenario)
 {
-    free(scenario->unknown_facts);
+    deallocate(scenario->unknown_facts);
     scenario->unknown_facts = NULL;
 }
 

@@ -1,6 +1,5 @@
 #include "sim/scenario/deployed_version.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/hint.h"
@@ -120,6 +119,6 @@ bool apply_image_version(struct json *json, const struct lookup *lookup,
     lookup_find_settings(first_pass, files->items, files->count, &(struct error){0});
     bool ok = apply_images(json, first_pass, choice, error);
     lookup_close(first_pass);
-    free(first_pass);
+    deallocate(first_pass);
     return ok;
 }

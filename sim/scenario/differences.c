@@ -1,6 +1,5 @@
 #include "sim/scenario/differences.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/str.h"
@@ -34,8 +33,8 @@ static bool has_same_json_text(const cJSON *first, const cJSON *second)
     char *one = json_text(first);
     char *other = json_text(second);
     bool same = strcmp(one, other) == 0;
-    free(one);
-    free(other);
+    deallocate(one);
+    deallocate(other);
     return same;
 }
 
@@ -147,16 +146,16 @@ struct differences differences_find(const struct scenario *first, const struct s
 
 void difference_close(struct key_difference *difference)
 {
-    free(difference->path);
-    free(difference->value);
-    free(difference->undone);
+    deallocate(difference->path);
+    deallocate(difference->value);
+    deallocate(difference->undone);
 }
 
 void differences_close(struct differences *differences)
 {
     for (size_t i = 0; i < differences->count; i++)
         difference_close(&differences->items[i]);
-    free(differences->items);
+    deallocate(differences->items);
     *differences = (struct differences){0};
 }
 

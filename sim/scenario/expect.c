@@ -1,5 +1,4 @@
 /* The parts "windows", "expect", "objectives" and "sweep": what must hold. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -207,10 +206,10 @@ static const char *word_key(const struct reader *reader, const cJSON *value)
 
 static void expectation_close(struct expectation *expectation)
 {
-    free(expectation->text);
-    free(expectation->metric);
-    free(expectation->statistic);
-    free(expectation->word);
+    deallocate(expectation->text);
+    deallocate(expectation->metric);
+    deallocate(expectation->statistic);
+    deallocate(expectation->word);
     *expectation = (struct expectation){0};
 }
 
@@ -253,7 +252,7 @@ void expectations_close(struct expectations *expectations)
 {
     for (uint32_t i = 0; i < expectations->count; i++)
         expectation_close(&expectations->items[i]);
-    free(expectations->items);
+    deallocate(expectations->items);
     *expectations = (struct expectations){0};
 }
 

@@ -1,6 +1,5 @@
 #include "sim/scenario/folder.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -85,7 +84,7 @@ static void add_referenced_files(struct paths *inputs, const char *scenario, con
             char *path = path_beside(scenario, value->valuestring);
             if (path_is_regular(path) && !path_is_same(path, scenario))
                 paths_add(inputs, path);
-            free(path);
+            deallocate(path);
         }
     }
 }
@@ -131,7 +130,7 @@ static void remove_non_scenarios(struct paths *files, const struct survey *surve
         for (size_t k = 0; !certain && !other && k < survey->others.count; k++)
             other = path_is_same(files->items[i], survey->others.items[k]);
         if (other)
-            free(files->items[i]);
+            deallocate(files->items[i]);
         else
             files->items[kept++] = files->items[i];
     }

@@ -1,7 +1,6 @@
 #include "sim/scenario/histogram.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/input.h"
@@ -282,7 +281,7 @@ static bool embed_histogram(struct json *json, cJSON *distribution, const char *
     }
     json_close(&inner);
     text_close(&buckets);
-    free(path);
+    deallocate(path);
     return ok;
 }
 

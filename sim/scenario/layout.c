@@ -1,6 +1,5 @@
 /* Decides which brokers hold each partition, both initially and after each reassignment. Each
  * partition has a list of all brokers that ever hold it; a "position" is an index in that list. */
-#include <stdlib.h>
 
 #include "sim/scenario/placer.h"
 #include "sim/scenario/read.h"
@@ -167,7 +166,7 @@ static bool place_all_replicas(const struct reader *reader)
     bool ok = record_all_reassignments(reader, broker_lists);
     if (ok)
         store_layout(scenario, broker_lists);
-    free(broker_lists);
+    deallocate(broker_lists);
     return ok;
 }
 
@@ -190,7 +189,7 @@ bool lay_out(const struct reader *reader)
      * LIST_SLOTS different brokers across all reassignments. Reassignments that were written for
      * the fixed placement can exceed that limit under Kafka's. */
     const struct elector_rules *rules = scenario->elector;
-    free(scenario->targets);
+    deallocate(scenario->targets);
     scenario->targets = NULL;
     scenario->elector = &elector_fixed;
     bool ok = place_all_replicas(reader);

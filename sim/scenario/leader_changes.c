@@ -1,7 +1,6 @@
 #include "sim/scenario/leader_changes.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/map.h"
@@ -162,7 +161,7 @@ bool leader_changes_read(const char *file, struct leader_changes *changes, struc
     }
     changes->over_ns = min_u64(changes->over_ns, NS_MAX) / NS_PER_S * NS_PER_S;
     changes->count = min_u64(changes->count, UINT32_MAX);
-    free(scrapes.items);
+    deallocate(scrapes.items);
     map_close(&scrapes.seen);
     map_close(&scrapes.positions);
     buckets_close(&samples);

@@ -1,6 +1,5 @@
 #include "sim/scenario/measurement.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 void measurement_attach_source(cJSON *value, const char *file, const char *column,
@@ -33,8 +32,8 @@ void measurement_add(struct scenario *scenario, const char *what, const cJSON *v
     size_t count = scenario->measurement_count, room = count;
     for (size_t i = 0; i < count; i++)
         if (is_same_measurement(&one, &scenario->measurements[i])) {
-            free(one.what);
-            free(one.column);
+            deallocate(one.what);
+            deallocate(one.column);
             return;
         }
     one.file = label ? copy_text(one.file) : NULL;
@@ -47,10 +46,10 @@ void measurement_add(struct scenario *scenario, const char *what, const cJSON *v
 void measurements_close(struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
-        free(scenario->measurements[i].what);
-        free(scenario->measurements[i].file);
-        free(scenario->measurements[i].column);
-        free(scenario->measurements[i].remark);
+        deallocate(scenario->measurements[i].what);
+        deallocate(scenario->measurements[i].file);
+        deallocate(scenario->measurements[i].column);
+        deallocate(scenario->measurements[i].remark);
     }
-    free(scenario->measurements);
+    deallocate(scenario->measurements);
 }

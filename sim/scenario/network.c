@@ -1,5 +1,4 @@
 /* The part "network". */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/read.h"
@@ -314,7 +313,7 @@ static bool make_links(struct reader *reader, const cJSON *links, struct making 
         if (!making->scenario->one_way_link && may_lack_both(links, link))
             making->scenario->one_way_link = position;
     reader->example = outer;
-    free(making->made);
+    deallocate(making->made);
     return ok;
 }
 

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"
@@ -920,7 +919,7 @@ bool options_check(const struct node_options *options, const struct option_chang
 
 void options_close(struct option_changes *changes)
 {
-    free(changes->items);
+    deallocate(changes->items);
     *changes = (struct option_changes){0};
 }
 

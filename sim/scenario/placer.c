@@ -8,8 +8,6 @@
  * Kafka's ignore racks and never shuffle. */
 #include "sim/scenario/placer.h"
 
-#include <stdlib.h>
-
 #include "raft/chance.h"
 
 /* Adds a rack with those of `brokers` that are in `zone`, unless there are none. A placer that does
@@ -47,8 +45,8 @@ void placer_open(struct placer *placer, const struct scenario *scenario,
 
 void placer_close(struct placer *placer)
 {
-    free(placer->racks);
-    free(placer->brokers);
+    deallocate(placer->racks);
+    deallocate(placer->brokers);
     *placer = (struct placer){0};
 }
 

@@ -1,6 +1,5 @@
 #include "sim/scenario/read.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define XXH_INLINE_ALL
@@ -54,8 +53,8 @@ static bool read_names(struct reader *reader, const cJSON *value, void *member)
 static void close_names(struct given_names *names)
 {
     for (uint32_t i = 0; i < names->count; i++)
-        free(names->items[i].name);
-    free(names->items);
+        deallocate(names->items[i].name);
+    deallocate(names->items);
 }
 
 #define AT(member) .offset = offsetof(struct scenario, member)
@@ -310,7 +309,7 @@ static void complete(struct scenario *scenario)
     scenario->given_name = scenario->name ? scenario->name : name_of_file(scenario->file);
     scenario->name = escaped(scenario->given_name);
     scenario->description = escaped(description ? description : "");
-    free(description);
+    deallocate(description);
     /* Runs of two builds of a library are runs of two scenarios. */
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.build)
@@ -474,22 +473,22 @@ bool scenario_read(struct scenario *scenario, const char *file, const struct set
 static void close_nodes(struct scenario *scenario)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        free(scenario->nodes[id].name);
-        free(scenario->nodes[id].first_terms);
-        free(scenario->nodes[id].upgrades);
+        deallocate(scenario->nodes[id].name);
+        deallocate(scenario->nodes[id].first_terms);
+        deallocate(scenario->nodes[id].upgrades);
     }
     for (uint32_t i = 0; i < scenario->zone_count; i++)
-        free(scenario->zones[i].name);
-    free(scenario->nodes);
-    free(scenario->zones);
+        deallocate(scenario->zones[i].name);
+    deallocate(scenario->nodes);
+    deallocate(scenario->zones);
 }
 
 static void close_network(struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->class_count; i++)
         distribution_close(&scenario->classes[i].latency);
-    free(scenario->classes);
-    free(scenario->link_classes);
+    deallocate(scenario->classes);
+    deallocate(scenario->link_classes);
 }
 
 static void close_rest(struct scenario *scenario)
@@ -498,15 +497,15 @@ static void close_rest(struct scenario *scenario)
         distribution_close(&scenario->clients[i].every);
         distribution_close(&scenario->clients[i].read.every);
         distribution_close(&scenario->clients[i].retry_after);
-        free(scenario->clients[i].group);
+        deallocate(scenario->clients[i].group);
     }
     for (uint32_t i = 0; i < scenario->window_count; i++)
-        free(scenario->windows[i].name);
+        deallocate(scenario->windows[i].name);
     close_names(&scenario->continue_after);
     close_names(&scenario->accept);
     close_names(&scenario->expected_harms);
-    free(scenario->clients);
-    free(scenario->windows);
+    deallocate(scenario->clients);
+    deallocate(scenario->windows);
     distribution_close(&scenario->fsync);
     distribution_close(&scenario->step_time);
     distribution_close(&scenario->election_step);
@@ -526,15 +525,15 @@ void scenario_close(struct scenario *scenario)
     close_rest(scenario);
     measurements_close(scenario);
     error_list_close(&scenario->errors);
-    free(scenario->text);
-    free(scenario->file);
-    free(scenario->name);
-    free(scenario->given_name);
-    free(scenario->description);
-    free(scenario->preset);
-    free(scenario->deployed);
-    free(scenario->unknown_facts);
-    free(scenario->deployed_shape);
-    free(scenario->deployed_values);
+    deallocate(scenario->text);
+    deallocate(scenario->file);
+    deallocate(scenario->name);
+    deallocate(scenario->given_name);
+    deallocate(scenario->description);
+    deallocate(scenario->preset);
+    deallocate(scenario->deployed);
+    deallocate(scenario->unknown_facts);
+    deallocate(scenario->deployed_shape);
+    deallocate(scenario->deployed_values);
     *scenario = (struct scenario){0};
 }

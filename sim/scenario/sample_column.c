@@ -3,7 +3,6 @@
 #include <ctype.h>
 #include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/json.h"
@@ -411,6 +410,6 @@ bool sample_column_choose(struct sample_file *file, struct sample_cell header, c
                                  : find_best_column(file, columns);
     ok = ok && check_rows_are_samples(file, columns) &&
          select_column_and_unit(file, &columns[file->column]);
-    free(columns);
+    deallocate(columns);
     return ok;
 }

@@ -1,7 +1,6 @@
 #include "sim/scenario/samples.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -122,8 +121,8 @@ static bool load_sample_file(struct reader *reader, const cJSON *value,
     distribution->samples = file->samples;
     distribution->count = file->count;
     text_close(&text);
-    free(given);
-    free(beside);
+    deallocate(given);
+    deallocate(beside);
     return ok || refuse_value(reader, value, "%s", file->error.text);
 }
 
@@ -136,7 +135,7 @@ bool bind_samples(struct reader *reader, const cJSON *value, struct distribution
         return refuse_got(reader, value, "a file of durations");
     char *text = copy_text(samples->valuestring);
     bool ok = parse_sample_list(reader, samples, text, distribution);
-    free(text);
+    deallocate(text);
     return ok;
 }
 

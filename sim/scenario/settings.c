@@ -1,7 +1,6 @@
 #include "sim/scenario/settings.h"
 #include "sim/scenario/time_scale.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/input.h"
@@ -537,7 +536,7 @@ static bool apply_under_preset(struct json *json, struct application application
     if (replaced)
         deployed->replaced = NULL;
     cJSON_Delete(replaced);
-    free(waiting);
+    deallocate(waiting);
     return ok;
 }
 

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -21,7 +20,7 @@ static bool is_from_file(const struct json *json, const cJSON *value)
 /* Gives a string or number a new text, which the value then owns. */
 static void replace_text(cJSON *value, struct text *text)
 {
-    free(value->valuestring);
+    deallocate(value->valuestring);
     value->valuestring = text->data;
 }
 

@@ -1,5 +1,4 @@
 /* The parts "topics" and "elector": partitions, and who chooses their leaders. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/backend.h"
@@ -177,12 +176,12 @@ bool read_topics(struct reader *reader, const cJSON *value, void *member)
 void topics_close(struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
-        free(scenario->topic_names[i]);
-    free(scenario->topic_names);
-    free(scenario->topics);
-    free(scenario->topic_of);
-    free(scenario->replicas);
-    free(scenario->targets);
+        deallocate(scenario->topic_names[i]);
+    deallocate(scenario->topic_names);
+    deallocate(scenario->topics);
+    deallocate(scenario->topic_of);
+    deallocate(scenario->replicas);
+    deallocate(scenario->targets);
 }
 
 /* ---- elector ---- */

@@ -1,7 +1,6 @@
 /* A preset in "set" or in "overrides" gives a node the options that it would have if cluster.raft
  * named that preset: the preset's own, then the keys of cluster.raft, of the node's overrides, and
  * of each "set" so far. Only cluster.raft chooses the transport, clients and elector. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/append_limit.h"
@@ -48,8 +47,8 @@ struct user_keys {
 
 static void close_keys(struct user_keys *keys)
 {
-    free(keys->changes);
-    free(keys->values);
+    deallocate(keys->changes);
+    deallocate(keys->values);
 }
 
 static void add_keys(struct user_keys *keys, const cJSON *object,
@@ -281,8 +280,8 @@ static bool check_restarts(const struct reader *reader, uint32_t id)
             add_restart(&orders, item, json_member(entry, "set"));
     }
     bool ok = check_continuations(&orders, UNCERTAIN_MAX);
-    free(orders.restarts);
-    free(orders.taken);
+    deallocate(orders.restarts);
+    deallocate(orders.taken);
     return ok;
 }
 

@@ -1,6 +1,5 @@
 #include "sim/cluster/brokers/broker.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/brokers/consumer.h"
@@ -14,8 +13,8 @@
 static void free_commands(struct brokers *brokers)
 {
     for (size_t i = 0; i < brokers->command_count; i++) {
-        free(brokers->commands[i].changes);
-        free(brokers->commands[i].outcome);
+        deallocate(brokers->commands[i].changes);
+        deallocate(brokers->commands[i].outcome);
     }
 }
 
@@ -31,12 +30,12 @@ static void free_brokers(struct world *world)
             brokers->rules->close(broker->elector);
         fetch_free(brokers, id);
         channels_clear(world, id);
-        free(broker->held.items);
-        free(broker->busy);
-        free(broker->decided);
+        deallocate(broker->held.items);
+        deallocate(broker->busy);
+        deallocate(broker->decided);
         data_disk_forget(world, id);
-        free(broker->disk.items);
-        free(broker->touched.items);
+        deallocate(broker->disk.items);
+        deallocate(broker->touched.items);
     }
     for (size_t i = 0; i < brokers->replica_room; i++)
         packed_close(&brokers->replicas[i].log);
@@ -44,13 +43,13 @@ static void free_brokers(struct world *world)
     elector_output_close(&brokers->output);
     if (brokers->own)
         own_elector_free(brokers->own);
-    free(brokers->parked.items);
-    free(brokers->items);
+    deallocate(brokers->parked.items);
+    deallocate(brokers->items);
     packed_close(&brokers->records);
-    free(brokers->logged);
-    free(brokers->commands);
+    deallocate(brokers->logged);
+    deallocate(brokers->commands);
     arena_close(&brokers->arena);
-    free(brokers);
+    deallocate(brokers);
     world->state.brokers = NULL;
 }
 

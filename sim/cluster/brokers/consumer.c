@@ -229,7 +229,7 @@ static void on_request_event(struct world *world, struct consumer *consumer,
 void consumer_handle_event(struct world *world, struct event *event)
 {
     struct consumer *consumer = consumer_of(world, (uint32_t)event->number);
-    uint64_t until_ns = consumer->client.plan->until_ns;
+    uint64_t until_ns = world->state.scenario->clients[consumer->client.number - 1].until_ns;
     if (until_ns && world->state.now_ns >= until_ns)
         return;
     if (event->node) {

@@ -10,7 +10,6 @@
  *
  * From Kafka 4.0 on, the handler thread renews the session (BrokerHeartbeatTracker), and so races
  * with the periodic check. That check fences one broker, and runs again 10 ms later. */
-#include <stdlib.h>
 
 #include "sim/cluster/brokers/parts.h"
 
@@ -79,5 +78,5 @@ void controller_order_inbox(struct world *world, struct node *node)
     stable_sort(ranked, count, sizeof *ranked, compare_numbers);
     for (size_t i = 0; i < count; i++)
         waiting[i] = ranked[i].event;
-    free(ranked);
+    deallocate(ranked);
 }

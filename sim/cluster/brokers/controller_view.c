@@ -1,14 +1,13 @@
 #include "sim/cluster/brokers/controller_view.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 void view_reset(struct controller_view *view, const struct metadata *applied,
                 const struct elector_options *options, enum elector_liveness liveness, uint32_t id)
 {
     const struct metadata_layout *layout = applied->layout;
-    free(view->brokers);
-    free(view->partitions);
+    deallocate(view->brokers);
+    deallocate(view->partitions);
     *view = (struct controller_view){
         .applied = applied,
         .options = options,
@@ -25,8 +24,8 @@ void view_reset(struct controller_view *view, const struct metadata *applied,
 void view_close(struct controller_view *view)
 {
     metadata_close(&view->intended);
-    free(view->brokers);
-    free(view->partitions);
+    deallocate(view->brokers);
+    deallocate(view->partitions);
 }
 
 /* ---- sessions ---- */

@@ -2,7 +2,6 @@
  * KIP-595). A broker keeps one fetch in flight to each broker that it follows. A fetch reports only
  * the offsets that changed since the previous one. The leader answers as soon as it has records, or
  * after 500 ms at the latest. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/brokers/data_disk.h"
@@ -488,7 +487,7 @@ __attribute__((noinline)) static void grow_parked_fetch_ring(struct parked_fetch
     all->items = allocate(all->room, sizeof *all->items);
     for (size_t number = old.first; number < old.end; number++)
         *parked_fetch_at(all, number) = *parked_fetch_at(&old, number);
-    free(old.items);
+    deallocate(old.items);
 }
 
 /* Holds a fetch at the leader until records arrive or WAIT_MAX_NS has passed. */
@@ -697,9 +696,9 @@ void fetch_free(struct brokers *brokers, uint32_t id)
 {
     struct broker *broker = &brokers->items[id];
     for (uint32_t other = 1; other <= brokers->broker_room; other++) {
-        free(broker->fetchers[other].followed.items);
-        free(broker->fetchers[other].to_report.items);
-        free(broker->sessions[other].news);
-        free(broker->sessions[other].candidates);
+        deallocate(broker->fetchers[other].followed.items);
+        deallocate(broker->fetchers[other].to_report.items);
+        deallocate(broker->sessions[other].news);
+        deallocate(broker->sessions[other].candidates);
     }
 }

@@ -1,6 +1,5 @@
 #include "sim/cluster/brokers/own_elector.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/brokers/parts.h"
@@ -26,11 +25,11 @@ void own_elector_free(struct own_elector *own)
 {
     for (uint32_t id = 1; id <= own->node_count; id++)
         view_close(&own->views[id]);
-    free(own->views);
-    free(own->origins);
-    free(own->reasons);
+    deallocate(own->views);
+    deallocate(own->origins);
+    deallocate(own->reasons);
     text_close(&own->calls);
-    free(own);
+    deallocate(own);
 }
 
 /* ---- quoting the elector in failure reports ---- */

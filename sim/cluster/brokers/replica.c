@@ -1,5 +1,4 @@
 /* One broker's copies of partitions: their logs, who leads, and what may be acknowledged. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/brokers/data_disk.h"
@@ -46,7 +45,7 @@ void replica_fill_gap(struct replica *replica, uint64_t offset, struct replica_r
     replica->end = offset;
     for (size_t i = 0; i < count; i++)
         replica_append(replica, tail[i].record, tail[i].epoch);
-    free(tail);
+    deallocate(tail);
 }
 
 void replica_truncate(struct world *world, struct node *node, uint32_t partition, uint64_t end)

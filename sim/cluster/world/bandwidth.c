@@ -1,6 +1,5 @@
 #include "sim/cluster/world/bandwidth.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/hindrances.h"
@@ -22,7 +21,7 @@ void bandwidth_open(struct world *world)
 
 void bandwidth_free(struct world *world)
 {
-    free(world->bandwidth.idle_ns);
+    deallocate(world->bandwidth.idle_ns);
     packed_close(&world->bandwidth.command_bytes);
 }
 

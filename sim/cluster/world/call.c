@@ -1,6 +1,5 @@
 #include "sim/cluster/world/call.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"
@@ -32,17 +31,17 @@ void calls_free(struct world *world)
     if (!calls)
         return;
     for (uint32_t i = 0; i < calls->caller_room; i++)
-        free(calls->callers[i].open);
+        deallocate(calls->callers[i].open);
     for (uint32_t i = 0; i < calls->machine_room; i++) {
-        free(calls->machines[i].waiting);
-        free(calls->machines[i].leaderless);
+        deallocate(calls->machines[i].waiting);
+        deallocate(calls->machines[i].leaderless);
     }
     prefixes_close(&calls->prefixes);
     packed_close(&calls->items);
     packed_close(&calls->applied);
-    free(calls->callers);
-    free(calls->machines);
-    free(calls);
+    deallocate(calls->callers);
+    deallocate(calls->machines);
+    deallocate(calls);
     world->state.calls = NULL;
 }
 
@@ -152,10 +151,8 @@ static void schedule(struct world *world, uint32_t client, uint64_t from_ns)
                               .kind = CALL_READ,
                               .sequence = world->state.calls->callers[client].counts[1]};
     uint64_t gap_ns = distribution_sample(&plan->every, draw(world, &next, CALL_GAP));
-    uint64_t at_ns = from_ns + (gap_ns > 0 ? gap_ns : 1);
-    if (at_ns < plan->until_ns)
-        queue_push(&world->queue, at_ns,
-                   (struct event){.kind = EVENT_CALL, .input = CALL_NEXT, .number = client});
+    queue_push(&world->queue, add_ns(from_ns, gap_ns > 0 ? gap_ns : 1),
+               (struct event){.kind = EVENT_CALL, .input = CALL_NEXT, .number = client});
 }
 
 static void see_leader(void *state, const struct cluster_state *cluster,
@@ -728,7 +725,8 @@ void call_event(struct world *world, struct event *event)
 {
     switch ((enum call_event)event->input) {
     case CALL_NEXT:
-        read(world, (uint32_t)event->number);
+        if (world->state.now_ns < plan_of(world, (uint32_t)event->number)->read.until_ns)
+            read(world, (uint32_t)event->number);
         break;
     case CALL_ARRIVES:
         arrive(world, event);

@@ -1,6 +1,5 @@
 #include "sim/cluster/world/disk.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"
@@ -99,10 +98,10 @@ void disk_open(struct world *world, struct node *node)
 static void free_pending(struct pending *items, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        free(items[i].entries);
-        free(items[i].snapshot);
+        deallocate(items[i].entries);
+        deallocate(items[i].snapshot);
     }
-    free(items);
+    deallocate(items);
 }
 
 void disk_free(struct disk *disk)
@@ -110,7 +109,7 @@ void disk_free(struct disk *disk)
     free_pending(disk->queue, disk->room);
     free_pending(disk->lied, disk->lied_room);
     log_close(&disk->log);
-    free(disk->members);
+    deallocate(disk->members);
 }
 
 static struct pending *at(const struct disk *disk, size_t position)
@@ -127,7 +126,7 @@ static void grow(struct disk *disk)
     struct pending *queue = allocate(disk->room, sizeof *queue);
     for (size_t i = 0; i < old; i++)
         queue[i] = disk->queue[(disk->head + i) & (old - 1)];
-    free(disk->queue);
+    deallocate(disk->queue);
     disk->queue = queue;
     disk->head = 0;
 }

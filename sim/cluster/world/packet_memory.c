@@ -1,6 +1,5 @@
 #include "sim/cluster/world/packet_memory.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/world/net.h"
@@ -32,7 +31,7 @@ static void free_pool(struct world *world, uint32_t size_class)
         *block->link = block->next;
         if (block->next)
             block->next->link = block->link;
-        free(block);
+        deallocate(block);
     }
 }
 
@@ -87,7 +86,7 @@ static struct share find_largest_share(const struct world *world, uint64_t *tota
             largest = (struct share){(uint32_t)(i / RAFT_MSG_KINDS), (uint8_t)(i % RAFT_MSG_KINDS),
                                      bytes[i]};
     }
-    free(bytes);
+    deallocate(bytes);
     return largest;
 }
 

@@ -1,7 +1,5 @@
 #include "sim/cluster/world/queue.h"
 
-#include <stdlib.h>
-
 #include "sim/base/base.h"
 
 enum { ARITY = 4, WORD_BITS = 64, WORDS = QUEUE_BUCKETS / WORD_BITS };
@@ -278,8 +276,8 @@ void queue_bring_forward(struct queue *queue, uint64_t at_ns,
             moments[i] = (struct moment){at_ns, queue_order(queue)};
         queue_push_at(queue, moments[i], events[i]);
     }
-    free(moments);
-    free(events);
+    deallocate(moments);
+    deallocate(events);
 }
 
 void queue_clear(struct queue *queue, void (*drop)(void *context, struct event *event),
@@ -300,7 +298,7 @@ void queue_clear(struct queue *queue, void (*drop)(void *context, struct event *
 
 void queue_close(struct queue *queue)
 {
-    free(queue->keys);
-    free(queue->slots);
+    deallocate(queue->keys);
+    deallocate(queue->slots);
     *queue = (struct queue){0};
 }

@@ -1,7 +1,5 @@
 #include "sim/cluster/world/roll.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 #include "sim/cluster/world/broker_hooks.h"
@@ -372,7 +370,7 @@ void roll_schedule_check(struct world *world)
 
 void roll_begin(struct world *world)
 {
-    free(world->roll);
+    deallocate(world->roll);
     world->roll = allocate(1, sizeof *world->roll +
                                   world->state.scenario->item_count * sizeof *world->roll->items);
     roll_schedule_check(world);

@@ -1,7 +1,5 @@
 #include "sim/cluster/world/silence.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/retransmission.h"
 #include "sim/cluster/world/endpoints.h"
 
@@ -18,8 +16,8 @@ static void remove_connection(struct stalled_connection **link)
 {
     struct stalled_connection *connection = *link;
     *link = connection->next;
-    free(connection->failures);
-    free(connection);
+    deallocate(connection->failures);
+    deallocate(connection);
 }
 
 void silence_clear(struct world *world)

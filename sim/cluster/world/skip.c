@@ -1,7 +1,5 @@
 #include "sim/cluster/world/skip.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/world/deed.h"
 
 struct skips {
@@ -11,7 +9,7 @@ struct skips {
 
 void skips_open(struct world *world)
 {
-    free(world->skips);
+    deallocate(world->skips);
     world->skips = NULL;
 }
 

@@ -1,6 +1,5 @@
 #include "sim/cluster/world/tcp.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/retransmission.h"
@@ -49,8 +48,8 @@ void tcp_establish(struct tcp *tcp, uint64_t rtt_ns)
 
 void tcp_close(struct tcp *tcp)
 {
-    free(tcp->segments);
-    free(tcp->ahead);
+    deallocate(tcp->segments);
+    deallocate(tcp->ahead);
     *tcp = (struct tcp){.received = tcp->received, .written = tcp->written};
 }
 

@@ -1,7 +1,5 @@
 #include "sim/observe/harms/slowdown.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/sets.h"
 #include "sim/scenario/strength.h"
 
@@ -125,5 +123,5 @@ bool slowdowns_note_election(struct slowdowns *slowdowns, const struct cluster_s
 
 void slowdowns_close(struct slowdowns *slowdowns)
 {
-    free(slowdowns->is_harmful);
+    deallocate(slowdowns->is_harmful);
 }

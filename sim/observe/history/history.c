@@ -1,7 +1,5 @@
 #include "sim/observe/history/history.h"
 
-#include <stdlib.h>
-
 /* How much of the log one client has been told of. */
 struct history_session {
     uint32_t written, read;
@@ -45,7 +43,7 @@ void history_open(struct history *history, const struct prefixes *prefixes)
 void history_close(struct history *history)
 {
     packed_close(&history->calls);
-    free(history->sessions);
+    deallocate(history->sessions);
     packed_close(&history->path);
     *history = (struct history){0};
 }

@@ -1,6 +1,5 @@
 #include "sim/observe/history/linearizable.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "raft/chance.h"
@@ -183,7 +182,7 @@ static void grow_table(struct search *search)
     for (size_t i = 0; i < room; i++)
         if (old[i])
             *place_of(search, &search->seen[old[i] - 1]) = old[i];
-    free(old);
+    deallocate(old);
 }
 
 /* Notes that the calls in the order can leave this state; false: that was tried before. */
@@ -313,14 +312,14 @@ static void check_key(const struct linear_call *calls, uint32_t count,
     result->verdict = run(&search, bound, &result->steps);
     if (result->verdict == LINEAR_BROKEN)
         result->id = calls[search.instants[search.furthest].call].id;
-    free(search.instants);
-    free(search.answers);
-    free(search.sources);
-    free(search.readers);
-    free(search.order);
-    free(search.steps);
-    free(search.seen);
-    free(search.table);
+    deallocate(search.instants);
+    deallocate(search.answers);
+    deallocate(search.sources);
+    deallocate(search.readers);
+    deallocate(search.order);
+    deallocate(search.steps);
+    deallocate(search.seen);
+    deallocate(search.table);
 }
 
 struct linear_result linear_check(struct linear_call *calls, size_t count,

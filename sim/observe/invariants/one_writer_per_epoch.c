@@ -1,4 +1,3 @@
-#include <stdlib.h>
 
 #include "sim/base/map.h"
 #include "sim/observe/judge/observer.h"
@@ -50,7 +49,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 static void close(void *state)
 {
     struct writers *writers = state;
-    free(writers->earliest);
+    deallocate(writers->earliest);
     map_close(&writers->others);
 }
 

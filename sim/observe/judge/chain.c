@@ -1,6 +1,5 @@
 #include "sim/observe/judge/chain.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 enum { FORGOTTEN = 0 }; /* no chain: of an entry that never was, as far as anybody knows */
@@ -296,7 +295,7 @@ static void make_logs(struct chains *chains, uint32_t nodes)
         struct log_chain *logs = allocate(nodes + 1, sizeof *logs);
         if (chains->logs)
             memcpy(logs, chains->logs, chains->log_room * sizeof *logs);
-        free(chains->logs);
+        deallocate(chains->logs);
         chains->logs = logs;
         chains->log_room = nodes + 1;
     }
@@ -331,14 +330,14 @@ void chains_close(struct observers *observers)
     if (!chains)
         return;
     for (uint32_t id = 1; id < chains->log_room; id++) {
-        free(chains->logs[id].chains);
-        free(chains->logs[id].changes);
+        deallocate(chains->logs[id].chains);
+        deallocate(chains->logs[id].changes);
     }
-    free(chains->logs);
-    free(chains->committed);
-    free(chains->committers);
+    deallocate(chains->logs);
+    deallocate(chains->committed);
+    deallocate(chains->committers);
     map_close(&chains->entries);
     map_close(&chains->stored_at_crash);
-    free(chains);
+    deallocate(chains);
     observers->chains = NULL;
 }

@@ -1,7 +1,6 @@
 #include "sim/observe/judge/contract.h"
 
 #include <stdarg.h>
-#include <stdlib.h>
 
 #include "sim/base/str.h"
 
@@ -66,8 +65,8 @@ void deadlines_close(void *state)
 {
     struct deadlines *deadlines = state;
     for (size_t i = 0; i < deadlines->count; i++)
-        free(deadlines->items[i].starting_call);
-    free(deadlines->items);
+        deallocate(deadlines->items[i].starting_call);
+    deallocate(deadlines->items);
 }
 
 /* Allocates one inactive deadline per node and per broker or partition, for a new run. */

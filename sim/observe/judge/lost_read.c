@@ -1,6 +1,5 @@
 #include "sim/observe/judge/lost_read.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/calls.h"
@@ -123,8 +122,8 @@ void lost_reads_open(struct lost_reads *reads, const struct cluster_state *clust
 
 void lost_reads_close(struct lost_reads *reads)
 {
-    free(reads->open);
-    free(reads->first);
+    deallocate(reads->open);
+    deallocate(reads->first);
 }
 
 const struct lost_read *lost_reads_find(const struct lost_reads *reads,

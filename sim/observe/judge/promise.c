@@ -1,7 +1,5 @@
 #include "sim/observe/judge/promise.h"
 
-#include <stdlib.h>
-
 #include "sim/base/str.h"
 
 void promise_book_open(void *state, const struct cluster_state *cluster)
@@ -29,7 +27,7 @@ void promise_book_close(void *state)
     for (size_t i = 0; i < book->room; i++)
         packed_close(&book->partitions[i].items);
     arena_close(&book->arena);
-    free(book->held);
+    deallocate(book->held);
     *book = (struct promise_book){0};
 }
 

@@ -1,7 +1,5 @@
 #include "sim/observe/judge/witness.h"
 
-#include <stdlib.h>
-
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct witness *witness = state;
@@ -39,6 +37,6 @@ void witness_close(struct observers *observers)
     if (!witness)
         return;
     history_close(&witness->history);
-    free(witness);
+    deallocate(witness);
     observers->witness = NULL;
 }

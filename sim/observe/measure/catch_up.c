@@ -1,7 +1,5 @@
 #include "sim/observe/measure/catch_up.h"
 
-#include <stdlib.h>
-
 void catch_ups_reset(struct catch_ups *all)
 {
     all->count = all->snapshot_transfer_count = 0;
@@ -10,9 +8,9 @@ void catch_ups_reset(struct catch_ups *all)
 void catch_ups_close(void *state)
 {
     struct catch_ups *all = state;
-    free(all->items);
-    free(all->snapshot_transfers);
-    free(all->open);
+    deallocate(all->items);
+    deallocate(all->snapshot_transfers);
+    deallocate(all->open);
 }
 
 /* Returns the highest commit index among the running nodes. */

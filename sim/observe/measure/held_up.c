@@ -1,7 +1,5 @@
 #include "sim/observe/measure/held_up.h"
 
-#include <stdlib.h>
-
 struct hindrance what_held_up_node(const struct cluster_state *cluster,
                                    const struct hindrance_query *query, uint32_t node)
 {
@@ -43,7 +41,7 @@ struct hindrance what_held_up_quorum(const struct cluster_state *cluster,
     struct hindrance longest = what_held_up_node(cluster, &of_leader, query->leader);
     if (count > 0 && needed > 0)
         longest = longer_hindrance(longest, voters[min_u64(needed, count) - 1]);
-    free(voters);
+    deallocate(voters);
     return longest;
 }
 

@@ -1,7 +1,5 @@
 #include "sim/observe/measure/partition_episode.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/service.h"
@@ -720,10 +718,10 @@ void partition_episodes_close(void *state)
 {
     struct partition_episodes *episodes = state;
     tally_close(&episodes->tally);
-    free(episodes->states);
-    free(episodes->items);
-    free(episodes->queue);
-    free(episodes->gaps);
+    deallocate(episodes->states);
+    deallocate(episodes->items);
+    deallocate(episodes->queue);
+    deallocate(episodes->gaps);
     partition_health_close(&episodes->health);
     *episodes = (struct partition_episodes){0};
 }

@@ -1,6 +1,5 @@
 #include "sim/observe/measure/partition_log.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/brokers/state.h"
@@ -308,7 +307,7 @@ void partition_logs_close(void *state)
     struct partition_logs *logs = state;
     tally_close(&logs->tally);
     close_items(logs);
-    free(logs->losses);
+    deallocate(logs->losses);
     packed_close(&logs->offsets);
     *logs = (struct partition_logs){0};
 }

@@ -1,7 +1,5 @@
 #include "sim/observe/measure/partition_outage.h"
 
-#include <stdlib.h>
-
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
 
@@ -223,7 +221,7 @@ static uint32_t add_waits_despite_leader(const struct losses *losses,
     stable_sort(stalls, stall_count, sizeof *stalls, compare_longest_first);
     for (size_t i = 0; i < stall_count; i++)
         count = merge_or_insert_outage(outages, count, stalls[i], open_first);
-    free(stalls);
+    deallocate(stalls);
     return count;
 }
 
@@ -248,8 +246,8 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
             count = merge_or_insert_outage(outages, count, loss, open_first);
     }
     count = add_waits_despite_leader(&losses, outages, count, open_first);
-    free(losses.latest);
-    free(losses.earlier);
+    deallocate(losses.latest);
+    deallocate(losses.earlier);
     move_leader_losses_first(outages, count);
     return count;
 }

@@ -1,5 +1,4 @@
 /* Answers questions about the flows and figures of service.h. */
-#include <stdlib.h>
 
 #include "sim/observe/measure/service.h"
 
@@ -169,7 +168,7 @@ uint32_t count_stalled_partitions(const struct service *service, enum flow_kind 
         count += !stalled[partition];
         stalled[partition] = true;
     }
-    free(stalled);
+    deallocate(stalled);
     return count;
 }
 

@@ -1,7 +1,6 @@
 #include "sim/observe/measure/silent_node.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "sim/base/str.h"
 #include "sim/cluster/faults.h"
@@ -263,8 +262,8 @@ void silence_watch_open(struct silence_watch **kept, const struct cluster_state 
 void silence_watch_free(struct silence_watch *watch)
 {
     if (watch)
-        free(watch->nodes);
-    free(watch);
+        deallocate(watch->nodes);
+    deallocate(watch);
 }
 
 /* ---- judging ---- */

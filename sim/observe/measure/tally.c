@@ -1,4 +1,3 @@
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/observe/measure/metric.h"
@@ -35,8 +34,8 @@ struct value tally_at_end(const struct tally *tally, uint32_t which, const struc
 
 void tally_close(struct tally *tally)
 {
-    free(tally->now);
-    free(tally->marks);
+    deallocate(tally->now);
+    deallocate(tally->marks);
     *tally = (struct tally){0};
 }
 

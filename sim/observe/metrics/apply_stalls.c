@@ -1,6 +1,5 @@
 /* Measures state machine stalls that affect clients. A stall on a follower without client requests
  * is harmless: that is how operators defragment etcd. */
-#include <stdlib.h>
 
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/health.h"
@@ -150,8 +149,8 @@ static struct value apply_stall_metric_value(const void *state, const struct mea
 static void close_apply_stalls(void *state)
 {
     struct stalls *stalls = state;
-    free(stalls->nodes);
-    free(stalls->longest_ns);
+    deallocate(stalls->nodes);
+    deallocate(stalls->longest_ns);
 }
 
 const struct family family_apply_stalls = {

@@ -1,4 +1,3 @@
-#include <stdlib.h>
 
 #include "sim/observe/measure/outage.h"
 
@@ -129,7 +128,7 @@ static struct value value(const void *state, const struct measures *measures, ui
 static void close(void *state)
 {
     struct availability *availability = state;
-    free(availability->gaps);
+    deallocate(availability->gaps);
 }
 
 static const uint32_t row_needs[ROWS] = {[COMMIT_GAP] = KNOWS_LOGS};

@@ -1,7 +1,6 @@
 /* Measures whether followers catch up after faults. The lag is timed in rounds. A round's target is
  * the highest index that any node had applied when the round began. The round ends when every
  * member that is connected to the leader has applied that index. */
-#include <stdlib.h>
 
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/metric.h"
@@ -64,7 +63,7 @@ static void reset_follower_lag(void *state, const struct cluster_state *cluster)
 
 static void close_followers(void *state)
 {
-    free(((struct followers *)state)->restarts);
+    deallocate(((struct followers *)state)->restarts);
 }
 
 /* Starts timing how long the connected members take to apply the highest index applied so far. */

@@ -1,7 +1,5 @@
 #include "sim/observe/metrics/items.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 
@@ -248,8 +246,8 @@ static void track_action_outcomes(void *state, const struct cluster_state *clust
 static void free_action_outcomes(void *state)
 {
     struct action_outcomes *all = state;
-    free(all->items);
-    free(all->partitions);
+    deallocate(all->items);
+    deallocate(all->partitions);
 }
 
 const struct family family_items = {

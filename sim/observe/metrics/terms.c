@@ -1,4 +1,3 @@
-#include <stdlib.h>
 
 #include "sim/observe/measure/campaign.h"
 #include "sim/observe/measure/metric.h"
@@ -133,7 +132,7 @@ static struct value value(const void *state, const struct measures *measures, ui
 
 static void close(void *state)
 {
-    free(((struct terms *)state)->items);
+    deallocate(((struct terms *)state)->items);
 }
 
 /* A later election ranks above a cold start with as many terms. */

@@ -1,7 +1,6 @@
 #include "sim/observe/pool/columns.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
@@ -87,12 +86,12 @@ void columns_close(struct columns *columns)
 {
     if (columns->stored)
         scenario_close(columns->stored);
-    free(columns->stored);
-    free(columns->run);
-    free(columns->episode);
-    free(columns->partition);
-    free(columns->values);
-    free(columns->positions);
+    deallocate(columns->stored);
+    deallocate(columns->run);
+    deallocate(columns->episode);
+    deallocate(columns->partition);
+    deallocate(columns->values);
+    deallocate(columns->positions);
 }
 
 uint32_t columns_find(const struct columns *columns, const struct metric_ref *ref)
@@ -478,7 +477,7 @@ const struct result *unpack_run(struct unpacking *unpacking, const struct column
 
 void unpack_close(struct unpacking *unpacking)
 {
-    free(unpacking->outages);
-    free(unpacking->asked);
-    free(unpacking->values);
+    deallocate(unpacking->outages);
+    deallocate(unpacking->asked);
+    deallocate(unpacking->values);
 }

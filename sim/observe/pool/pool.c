@@ -1,7 +1,6 @@
 #include "sim/observe/pool/pool.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 #include "sim/base/statistics.h"
 #include "sim/observe/pool/objectives.h"
@@ -62,13 +61,13 @@ void pool_free(struct pool *pool)
             struct spool *lists = pool->lists[kind][cause];
             for (uint32_t i = 0; lists && i < POOL_FIELDS + columns_count(pool->columns, kind); i++)
                 spool_close(&lists[i]);
-            free(lists);
+            deallocate(lists);
         }
     for (enum kept_latency i = 0; i < KEPT_LATENCIES; i++)
         spool_close(&pool->latencies[i]);
     objectives_close(&pool->objectives);
     spool_file_close(&pool->file);
-    free(pool);
+    deallocate(pool);
 }
 
 /* Copies one list of the metric's rows to `into`, unless that is NULL. Returns their number. */
@@ -119,7 +118,7 @@ uint64_t *pool_seeds(const struct pool *pool)
         double *items = pool_field(pool, &pool->columns->run->ref, half);
         for (size_t i = 0; i < pool->runs; i++)
             seeds[i] = seeds[i] << 32 | (uint32_t)items[i];
-        free(items);
+        deallocate(items);
     }
     return seeds;
 }
@@ -149,12 +148,12 @@ struct values_by_seed pool_by_seed(const struct pool *pool, const struct metric_
     }
     for (size_t i = 0; i < rows; i++)
         all.items[i] = values[order[i]];
-    free(order);
-    free(places);
-    free(runs);
-    free(values);
-    free(seed_of);
-    free(filled);
+    deallocate(order);
+    deallocate(places);
+    deallocate(runs);
+    deallocate(values);
+    deallocate(seed_of);
+    deallocate(filled);
     return all;
 }
 
@@ -176,9 +175,9 @@ struct cause_weight pool_weigh(const struct pool *pool, const struct metric_ref 
         }
         longest_ms = NAN;
     }
-    free(runs);
-    free(lengths);
-    free(until_end);
+    deallocate(runs);
+    deallocate(lengths);
+    deallocate(until_end);
     return weight;
 }
 
@@ -220,7 +219,7 @@ struct pooled pool_samples(const struct pool *pool, const struct metric_ref *ref
             items[ended++] = items[i];
     for (size_t i = 0; i < unended; i++)
         items[ended + i] = bounds[i];
-    free(bounds);
+    deallocate(bounds);
     sort_if_needed(items, ended);
     sort_if_needed(items + ended, unended);
     return (struct pooled){items, ended, ended + unended};
@@ -244,7 +243,7 @@ uint64_t pool_worst_seed(const struct pool *pool, const struct metric_ref *ref,
     size_t unended = 0;
     double *values = pool_values(pool, ref), *ended = pool_values(pool, ref), highest = -INFINITY;
     if (pool->has_unended)
-        free(take_unended(pool, ref, ended, &unended));
+        deallocate(take_unended(pool, ref, ended, &unended));
     uint64_t *seeds = pool_seeds(pool), worst = otherwise;
     for (size_t run = 0; run < pool->runs; run++) {
         if (!isfinite(values[run]) || (unended && !isnan(ended[run])))
@@ -255,9 +254,9 @@ uint64_t pool_worst_seed(const struct pool *pool, const struct metric_ref *ref,
             worst = seeds[run];
         }
     }
-    free(seeds);
-    free(ended);
-    free(values);
+    deallocate(seeds);
+    deallocate(ended);
+    deallocate(values);
     return worst;
 }
 
@@ -272,7 +271,7 @@ uint64_t pool_independent(const struct pool *pool, const struct metric_ref *ref,
     for (size_t i = 0, rows = pool_rows(pool, ref); i < rows; i++)
         if (isfinite(values[i]) || (isinf(values[i]) && samples.all > samples.ended))
             effective_size_add_value(&estimator, (size_t)runs[i], values[i]);
-    free(runs);
-    free(values);
+    deallocate(runs);
+    deallocate(values);
     return effective_size_finish(&estimator);
 }

@@ -1,7 +1,5 @@
 #include "sim/observe/requests/figures.h"
 
-#include <stdlib.h>
-
 static struct time_counts emptied(const struct time_counts *times)
 {
     return (struct time_counts){.counts = times->counts, .room = times->room};
@@ -25,10 +23,10 @@ void figures_reset(struct figures *figures, uint32_t window_count)
 void figures_close(struct figures *figures)
 {
     for (uint32_t i = 0; i < figures->period_count; i++) {
-        free(figures->periods[i].latencies.counts);
-        free(figures->periods[i].of_records.counts);
+        deallocate(figures->periods[i].latencies.counts);
+        deallocate(figures->periods[i].of_records.counts);
     }
-    free(figures->periods);
+    deallocate(figures->periods);
 }
 
 static inline void add_to_period(struct period_figures *period,

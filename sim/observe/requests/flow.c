@@ -1,6 +1,5 @@
 #include "sim/observe/requests/flow.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static void make_room_for_request(struct request_queue *queue)
@@ -63,8 +62,8 @@ static inline struct request_queue *queue_of(struct flow *flow, uint64_t id)
 
 void flow_close(struct flow *flow)
 {
-    free(flow->newer.items);
-    free(flow->older.items);
+    deallocate(flow->newer.items);
+    deallocate(flow->older.items);
 }
 
 void flow_send(struct flow *flow, struct open_request request)

@@ -53,7 +53,7 @@ const char *find_broken_law(const struct measures *measures)
     const char *law = NULL;
     for (struct outage outage = {0}; !law && outage_next(measures, OUTAGES_OF_ALL, &outage);)
         law = law_broken_by_outage(cluster, &outage, ended_ns);
-    free(ended_ns);
+    deallocate(ended_ns);
     return law;
 }
 
@@ -61,6 +61,12 @@ bool laws_are_enabled(void)
 {
     const char *enabled = getenv("RAFTSIM_CHECK_LAWS");
     return enabled && strcmp(enabled, "1") == 0;
+}
+
+bool reruns_may_branch(void)
+{
+    const char *replays = getenv("RAFTSIM_REPLAY");
+    return !replays || strcmp(replays, "1") != 0;
 }
 
 void assert_laws(const struct measures *measures)

@@ -10,6 +10,9 @@ const char *find_broken_law(const struct measures *measures);
 /* Returns true if the environment has RAFTSIM_CHECK_LAWS=1. The tests set it; users' runs neither
  * pay for the laws nor stop at one. */
 bool laws_are_enabled(void);
+/* Returns false if the environment has RAFTSIM_REPLAY=1, with which tests compare the two ways of
+ * making a rerun. */
+bool reruns_may_branch(void);
 /* Ends the program with an internal error if a law is broken. */
 void assert_laws(const struct measures *measures);
 

@@ -1,7 +1,6 @@
 /* What a plan's clients were told of their registers, looked at once more, by a search that shares
  * nothing with the rules that judge each answer. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/observe/history/linearizable.h"
@@ -67,7 +66,7 @@ void run_check_linearizable(struct run *run)
         allocate((size_t)witness_of(cluster)->history.calls.count, sizeof *calls);
     size_t count = linear_settle(calls, collect(cluster, calls));
     struct linear_result result = linear_check(calls, count, &linear_register, STEPS_MAX);
-    free(calls);
+    deallocate(calls);
     run->linearizable = words[result.verdict];
     say(run, &result);
 }

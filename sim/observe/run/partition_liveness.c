@@ -1,7 +1,5 @@
 #include "sim/observe/run/partition_liveness.h"
 
-#include <stdlib.h>
-
 #include "sim/base/str.h"
 #include "sim/cluster/brokers/own_elector.h"
 #include "sim/cluster/brokers/state.h"
@@ -57,7 +55,7 @@ void partition_liveness_open(struct partition_liveness *state, const struct clus
 
 void partition_liveness_close(struct partition_liveness *state)
 {
-    free(state->eligible);
+    deallocate(state->eligible);
 }
 
 /* ---- one partition ---- */

@@ -1,14 +1,18 @@
 /* Finds out what would have happened without a repair, by running it. A rerun is the same scenario
  * and seed with "without_repair" (struct no_repair), so it has the same past. It is started only
  * when a measure or harm asks a question (measure/repair.h), and runs only as far as the answer
- * needs. If a rerun stops at a broken safety rule, its open outages count as never ending. */
-#include <stdlib.h>
+ * needs. If a rerun stops at a broken safety rule, its open outages count as never ending.
+ *
+ * A rerun branches from a checkpoint if there is one, and otherwise replays the past. A branch
+ * takes the place of the original in memory, for as long as it advances. */
 
 #include "sim/base/map.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/world/deed.h"
 #include "sim/observe/measure/wait_repair.h"
+#include "sim/observe/run/checkpoint.h"
+#include "sim/observe/run/laws.h"
 #include "sim/observe/run/run.h"
 #include "sim/observe/run/settle.h"
 
@@ -26,21 +30,30 @@ struct recovery {
 /* One rerun, which is kept for further questions about the same repair. */
 struct rerun_slot {
     struct rerun *owner;
-    struct run *run;          /* NULL until a question needs it */
+    struct run *own;          /* for replays; NULL until one is needed */
+    struct heap *branch;      /* NULL in a replay */
+    bool is_in_place;         /* the branch has displaced the original */
+    struct run *run;          /* `own`, or the original's address for a branch */
     struct scenario scenario; /* shares all with the original, except `clients` */
-    bool goes_on;
     uint64_t last_event;
-    struct recovery (*recoveries)[OUTAGE_OF_CLIENT]; /* by partition and subject */
     size_t periods_repeated; /* how many of the original's periods the rerun has passed */
     struct rerun_question last_question;
+    /* What the rerun has shown so far. Most questions need nothing else. */
+    bool goes_on;
+    uint64_t now_ns, shortest_timeout_ns;
+    struct recovery (*recoveries)[OUTAGE_OF_CLIENT]; /* by partition and subject */
+    struct first_served served;
 };
 
 struct rerun {
+    struct run *original;
     struct rerun_slot slots[RERUN_SLOTS];
+    struct checkpoints checkpoints;
     struct map answers;
     struct fault_periods periods; /* of the original */
-    bool compares_traces;         /* only a user's code can differ, so this is usually off */
-    uint64_t differs_ns;          /* a rerun had left the original's trace by then; 0: never */
+    bool may_branch;
+    bool compares_traces; /* only a user's code can differ, so this is usually off */
+    uint64_t differs_ns;  /* a rerun had left the original's trace by then; 0: never */
 };
 
 /* An idle leader keeps a lost follower in its ISR, because that follower lacks no record. Such a
@@ -70,11 +83,23 @@ static struct recovery *recovery_at(const struct rerun_slot *slot, enum outage_s
     return &slot->recoveries[subject == OUTAGE_OF_LEADER ? 0 : who.number][subject];
 }
 
+static void put_in_place(struct rerun_slot *slot, bool wanted)
+{
+    if (slot->branch && slot->is_in_place != wanted)
+        heap_swap(slot->branch);
+    slot->is_in_place = wanted;
+}
+
 static void advance(struct rerun_slot *slot, uint64_t to_ns)
 {
+    put_in_place(slot, true);
+    const struct cluster_state *cluster = slot->run->cluster;
     const struct measures *measures = slot->run->measures;
     const struct no_repair change = slot->scenario.no_repair;
-    slot->goes_on = run_until(slot->run, to_ns);
+    slot->goes_on = run_until(slot->run, to_ns) && cluster->popped <= slot->last_event;
+    slot->now_ns = cluster->now_ns;
+    slot->shortest_timeout_ns = cluster->shortest_timeout_ns;
+    first_served_update(&slot->served, measures_service(measures));
     for (size_t i = 0; i <= slot->scenario.layout.partition_count; i++)
         for (size_t subject = 0; subject < OUTAGE_OF_CLIENT; subject++)
             slot->recoveries[i][subject] = (struct recovery){change.from_ns, false};
@@ -105,12 +130,49 @@ static void check_period(void *context, struct interval time)
         rerun->differs_ns = time.to_ns;
 }
 
+static void branch(struct rerun_slot *slot, const struct checkpoint *from, uint64_t time_limit_ns)
+{
+    struct run *run = slot->run = slot->owner->original;
+    slot->branch = heap_branch(from->image);
+    slot->periods_repeated = from->periods;
+    put_in_place(slot, true);
+    heap_use(slot->branch);
+    run->scenario = &slot->scenario;
+    run->shows_progress = false;
+    world_branch(run->world, run->scenario, time_limit_ns);
+    measures_branch(run->measures);
+    measures_set_reruns(run->measures, (struct rerun_hook){.periods = &slot->owner->periods});
+    heap_use(NULL);
+}
+
+static void replay(struct rerun_slot *slot, uint64_t time_limit_ns)
+{
+    const struct run *original = slot->owner->original;
+    /* The original's trial run has covered the reruns that it needs before it ends. */
+    const struct run_options options = {.backend = original->world->forced_backend,
+                                        .time_limit_ns = time_limit_ns,
+                                        .skips_trial = !original->world->ended,
+                                        .trial_limit_ns = slot->scenario.no_repair.until_ns};
+    slot->run = slot->own = slot->own ? slot->own : run_new();
+    slot->periods_repeated = 0;
+    run_prepare(slot->run, &slot->scenario, original->seed, &options);
+}
+
+static void drop_branch(struct rerun_slot *slot)
+{
+    must(!slot->is_in_place);
+    heap_free(slot->branch);
+    slot->branch = NULL;
+    slot->scenario.no_repair.from_ns = 0;
+}
+
 /* Runs the original's seed again, up to the moment at which the rerun diverges. */
-static void replay(struct rerun_slot *slot, const struct run *original, struct no_repair change)
+static void start(struct rerun_slot *slot, const struct run *original, struct no_repair change)
 {
     const struct scenario *scenario = original->scenario;
     struct scenario *copy = &slot->scenario;
-    free(copy->clients);
+    drop_branch(slot);
+    deallocate(copy->clients);
     *copy = *scenario;
     copy->clients = allocate(scenario->client_count + 1, sizeof *copy->clients);
     for (uint32_t i = 0; i < scenario->client_count; i++)
@@ -119,22 +181,20 @@ static void replay(struct rerun_slot *slot, const struct run *original, struct n
     copy->no_repair = change;
     copy->no_repair.until_ns += 2 * DERIVED_LIMIT_MAX_NS; /* for later questions */
     scenario_keep_clients_sending(copy);
-    free(slot->recoveries);
+    deallocate(slot->recoveries);
     slot->recoveries = allocate(scenario->layout.partition_count + 1, sizeof *slot->recoveries);
-    slot->run = slot->run ? slot->run : run_new();
-    const struct world *world = original->world;
-    /* The original's trial run has covered the reruns that it needs before it ends. */
-    const struct run_options options = {.backend = world->forced_backend,
-                                        .time_limit_ns =
-                                            max_u64(world->time_limit_ns, copy->no_repair.until_ns),
-                                        .skips_trial = !world->ended,
-                                        .trial_limit_ns = copy->no_repair.until_ns};
-    run_prepare(slot->run, copy, original->seed, &options);
     slot->owner = original->rerun;
-    slot->periods_repeated = 0;
+    uint64_t time_limit_ns = max_u64(original->world->time_limit_ns, copy->no_repair.until_ns);
+    const struct checkpoint *from = checkpoint_before(&slot->owner->checkpoints, change.from_ns);
+    if (from)
+        branch(slot, from, time_limit_ns);
+    else
+        replay(slot, time_limit_ns);
     slot->run->world->on_fault_period = check_period;
-    slot->run->world->fault_period_context = slot;
-    advance(slot, change.from_ns);
+    slot->run->world->hook_context = slot;
+    slot->last_event = UINT64_MAX;
+    /* All events of that moment pass, so a branch and a replay stop in the same state. */
+    advance(slot, change.from_ns + 1);
     slot->last_event = slot->run->cluster->popped + RERUN_EVENTS_MAX;
 }
 
@@ -143,34 +203,36 @@ static struct recovery recovery_of(const struct rerun_slot *slot,
 {
     if (question->subject != OUTAGE_OF_CLIENT)
         return *recovery_at(slot, question->subject, question->who);
-    const struct service *service = measures_service(slot->run->measures);
-    uint64_t served_ns = first_served_ns(service, question->who, ANY_REQUEST);
+    uint64_t served_ns = first_served_ns(&slot->served, question->who, ANY_REQUEST);
     if (!served_ns || served_ns > question->seen_end_ns)
-        served_ns = first_served_ns(service, question->who, question->sent_ns);
+        served_ns = first_served_ns(&slot->served, question->who, question->sent_ns);
     return (struct recovery){served_ns ? served_ns : NS_MAX, false};
 }
 
 /* A leader can turn out not to have worked, and a relapse shows only after a while. */
-static uint64_t hindsight_ns(const struct run *run, const struct rerun_question *question)
+static uint64_t hindsight_ns(uint64_t shortest_timeout_ns, const struct rerun_question *question)
 {
     if (question->subject != OUTAGE_OF_CLIENT)
-        return RELAPSE_NS + run->cluster->shortest_timeout_ns;
+        return RELAPSE_NS + shortest_timeout_ns;
     return question->change.only_marked ? 0 : RELAPSE_NS + LONG_WAIT_NS + 1;
 }
 
 static uint64_t find_end_ns(struct rerun_slot *slot, const struct rerun_question *question)
 {
-    const struct cluster_state *cluster = slot->run->cluster;
     uint64_t until_ns = question->change.until_ns;
     for (;;) {
         const struct recovery recovery = recovery_of(slot, question);
-        uint64_t known_ns = min_u64(recovery.at_ns, until_ns) + hindsight_ns(slot->run, question);
-        if (cluster->now_ns >= known_ns || !slot->goes_on || cluster->popped > slot->last_event) {
+        uint64_t known_ns =
+            min_u64(recovery.at_ns, until_ns) + hindsight_ns(slot->shortest_timeout_ns, question);
+        if (slot->now_ns >= known_ns || !slot->goes_on) {
             if (recovery.lacks_only_write && !question->change.only_marked)
                 return 0;
             return recovery.at_ns > until_ns ? NS_MAX : recovery.at_ns;
         }
-        advance(slot, min_u64(known_ns, cluster->now_ns + NS_PER_S));
+        /* Thousands of partitions may each ask for a moment more, and each advance reads them all.
+         */
+        advance(slot,
+                slot->now_ns + min_u64(max_u64(known_ns - slot->now_ns, NS_PER_S / 4), NS_PER_S));
     }
 }
 
@@ -239,21 +301,21 @@ static uint64_t ask(const struct run *original, const struct rerun_question *que
     struct no_repair change = question->change;
     if (user_failure(original)) /* code that has crashed may not be called again */
         return 0;
-    change.until_ns += hindsight_ns(original, question);
+    change.until_ns += hindsight_ns(original->cluster->shortest_timeout_ns, question);
     struct rerun_slot *slot = choose_slot(original, question);
     if (!withholds_same_repair(slot, change) || slot->scenario.no_repair.until_ns < change.until_ns)
-        replay(slot, original, change);
+        start(slot, original, change);
     slot->last_question = *question;
     uint64_t end_ns = find_end_ns(slot, question);
+    put_in_place(slot, false);
     if (!user_failure(slot->run))
         return end_ns;
     IN_OWN_SCOPE(fail_original(original, user_failure(slot->run), slot->scenario.no_repair));
     return 0;
 }
 
-static uint64_t answer(void *context, const struct rerun_question *question)
+static uint64_t look_up(const struct run *run, const struct rerun_question *question)
 {
-    const struct run *run = context;
     if (question->sent_ns != WHOLE_FLOW)
         return ask(run, question);
     uint64_t change = question->change.from_ns * 2 + question->change.only_marked;
@@ -263,6 +325,40 @@ static uint64_t answer(void *context, const struct rerun_question *question)
     uint64_t key = chance_draw(chance_draw(who, question->change.until_ns), question->seen_end_ns);
     const uint64_t *known = map_find(&run->rerun->answers, change, key);
     return known ? *known : *map_put(&run->rerun->answers, change, key, ask(run, question));
+}
+
+static uint64_t answer(void *run, const struct rerun_question *question)
+{
+    uint64_t end_ns;
+    IN_HEAP(NULL, end_ns = look_up(run, question));
+    return end_ns;
+}
+
+/* Returns true if a repair or a stall makes a question about the next step likely. */
+static bool is_rerun_likely(const struct run *run)
+{
+    const struct world *world = run->world;
+    for (uint32_t i = 0; i < world->active_count; i++)
+        if (run->scenario->items[run->cluster->deeds[world->active[i]].item].until_repaired)
+            return true;
+    for (struct outage one = {0};
+         world->active_count &&
+         outage_next(run->measures, OUTAGES_OF_ALL & ~OUTAGES_OF(CLIENT), &one);)
+        if (one.ending == ENDED_NEVER)
+            return true;
+    return world->active_count &&
+           service_is_silent(measures_service(run->measures), RELAPSE_NS / 2);
+}
+
+static void offer_checkpoint(void *context, uint64_t next_ns)
+{
+    const struct run *run = context;
+    struct checkpoints *all = &run->rerun->checkpoints;
+    const struct checkpoint next = {next_ns, run->cluster->popped, run->rerun->periods.count,
+                                    .size = heap_size(run_heap(run))};
+    const enum checkpoint_worth worth = checkpoint_worth(all, &next);
+    if (worth == WORTH_ALWAYS || (worth == WORTH_IF_LIKELY && is_rerun_likely(run)))
+        checkpoints_add(all, run_heap(run), next);
 }
 
 static void store_period(void *context, struct interval time)
@@ -291,22 +387,28 @@ static void store_period(void *context, struct interval time)
         period.situation += chance_draw(hash, 0);
     }
     struct fault_periods *all = &run->rerun->periods;
-    all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
+    IN_HEAP(NULL,
+            all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items));
     all->items[all->count++] = period;
 }
 
 void rerun_open(struct run *run, const struct run_options *options)
 {
     bool can_rerun = !run->scenario->no_repair.from_ns && !(options && options->driver);
-    struct rerun *rerun = run->rerun = run->rerun ? run->rerun : allocate(1, sizeof *run->rerun);
+    if (!run->rerun) {
+        run->rerun = allocate(1, sizeof *run->rerun);
+        run->rerun->original = run;
+        run->rerun->may_branch = reruns_may_branch();
+    }
+    struct rerun *rerun = run->rerun;
     map_clear(&rerun->answers);
     rerun->periods.count = rerun->differs_ns = 0;
-    for (size_t i = 0; i < RERUN_SLOTS; i++)
-        rerun->slots[i].scenario.no_repair.from_ns = 0;
     rerun->compares_traces = run->checks_laws || scenario_runs_user_code(run->scenario);
     run->world->on_fault_period =
         can_rerun && !(options && options->ignores_survival) ? store_period : NULL;
-    run->world->fault_period_context = run;
+    run->world->before_step =
+        can_rerun && run_heap(run) && rerun->may_branch ? offer_checkpoint : NULL;
+    run->world->hook_context = run;
     measures_set_reruns(run->measures,
                         (struct rerun_hook){can_rerun ? answer : NULL, run, &rerun->periods});
 }
@@ -322,17 +424,30 @@ void rerun_judge_determinism(struct run *run)
     run->verdict = VERDICT_NONDETERMINISTIC;
 }
 
+bool rerun_forget(struct rerun *rerun)
+{
+    for (size_t i = 0; rerun && i < RERUN_SLOTS; i++)
+        if (rerun->slots[i].scenario.no_repair.from_ns)
+            drop_branch(&rerun->slots[i]);
+    if (!rerun || !rerun->checkpoints.count)
+        return false;
+    heap_forget_images(run_heap(rerun->original));
+    checkpoints_clear(&rerun->checkpoints);
+    return true;
+}
+
 void rerun_free(struct rerun *rerun)
 {
     if (!rerun)
         return;
     for (struct rerun_slot *slot = rerun->slots; slot < rerun->slots + RERUN_SLOTS; slot++) {
-        if (slot->run)
-            run_free(slot->run);
-        free(slot->scenario.clients);
-        free(slot->recoveries);
+        if (slot->own)
+            run_free(slot->own);
+        first_served_close(&slot->served);
+        deallocate(slot->scenario.clients);
+        deallocate(slot->recoveries);
     }
     map_close(&rerun->answers);
-    free(rerun->periods.items);
-    free(rerun);
+    deallocate(rerun->periods.items);
+    deallocate(rerun);
 }

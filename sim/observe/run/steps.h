@@ -6,6 +6,8 @@
 
 struct run *run_new(void);
 void run_free(struct run *run);
+/* Returns the heap that has all of the run's state, or NULL. Use it while changing that state. */
+struct heap *run_heap(const struct run *run);
 
 /* Sets up a run for callers that step it themselves. Step until it is over, then call run_judge. If
  * a user's library runs in this process, the run may first be tried in a forked process, in case
@@ -34,6 +36,8 @@ void run_finish(struct run *run);
 void rerun_open(struct run *run, const struct run_options *options);
 /* Sets VERDICT_NONDETERMINISTIC if the user's code gave a rerun another past than its run. */
 void rerun_judge_determinism(struct run *run);
+/* Frees the checkpoints and branches, and returns true if there were any. `rerun` may be NULL. */
+bool rerun_forget(struct rerun *rerun);
 void rerun_free(struct rerun *rerun);
 
 #endif

@@ -2,7 +2,6 @@
 #include "sim/observe/run/verify.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "sim/base/str.h"
 #include "sim/base/text.h"
@@ -190,8 +189,8 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
         sentence_copy(run->why, difference);
     }
     run_free(again);
-    free(first.items);
-    free(second.items);
+    deallocate(first.items);
+    deallocate(second.items);
 }
 
 bool scenario_runs_user_code(const struct scenario *scenario)

@@ -1,5 +1,4 @@
 /* Finds the cause of each stored trace event, in one pass from oldest to newest. */
-#include <stdlib.h>
 
 #include "sim/base/map.h"
 #include "sim/cluster/faults.h"
@@ -268,6 +267,6 @@ void recording_link_event_causes(struct recording *recording)
     }
     map_close(&pass.writes);
     map_close(&pass.refusals);
-    free(pass.nodes);
-    free(pass.faults);
+    deallocate(pass.nodes);
+    deallocate(pass.faults);
 }

@@ -1,7 +1,5 @@
 #include "sim/observe/timeline/isr.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/harms/outages.h"
 
@@ -27,9 +25,9 @@ void isr_history_free(struct isr_history *history)
 {
     if (!history)
         return;
-    free(history->changes);
-    free(history->partitions);
-    free(history);
+    deallocate(history->changes);
+    deallocate(history->partitions);
+    deallocate(history);
 }
 
 /* Returns the partition's change at `now_ns`, and creates it if needed. All updates at one instant
@@ -218,8 +216,8 @@ static void add_isr_gauge_steps(struct steps *steps, const struct isr_history *h
                 add_step(steps, (struct step){change->at_ns, gauge, is >> gauge & 1});
         gauges[change->partition] = is;
     }
-    free(gauges);
-    free(begun);
+    deallocate(gauges);
+    deallocate(begun);
 }
 
 /* A leader that is handing over still works, so the gauge counts only from when it stopped. */
@@ -271,7 +269,7 @@ size_t isr_readings(const struct isr_history *history, const struct scenario *sc
         }
         items[last].counts[step->gauge] += step->up ? 1 : UINT32_MAX;
     }
-    free(steps.items);
+    deallocate(steps.items);
     *readings = items;
     return last + 1;
 }

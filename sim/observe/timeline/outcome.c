@@ -1,7 +1,5 @@
 #include "sim/observe/timeline/outcome.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/run/run.h"
 
@@ -154,13 +152,13 @@ void outcome_finish(struct run_outcome *outcome, const struct cluster_state *clu
         end_period(outcome, &tracker->gap, cluster->now_ns, true);
         if (tracker->ack_count)
             add_losses(outcome, cluster, i, stored);
-        free(tracker->acks);
+        deallocate(tracker->acks);
     }
     for (uint32_t i = 0; i < cluster->deed_count; i++)
         add_fault(outcome, cluster->scenario, &cluster->deeds[i]);
     stable_sort(outcome->items, outcome->count, sizeof *outcome->items, compare_periods);
-    free(stored);
-    free(outcome->trackers);
+    deallocate(stored);
+    deallocate(outcome->trackers);
     outcome->trackers = NULL;
 }
 
@@ -176,7 +174,7 @@ uint32_t outcome_unchecked_harms(const struct outcome_comparison *comparison,
 static void outcome_close(struct run_outcome *outcome)
 {
     must(!outcome->trackers);
-    free(outcome->items);
+    deallocate(outcome->items);
     *outcome = (struct run_outcome){0};
 }
 

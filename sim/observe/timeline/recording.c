@@ -2,7 +2,6 @@
  * can hold, so those are kept only around the longest outages and waits. */
 #include "sim/observe/timeline/recording.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/brokers/state.h"
@@ -339,8 +338,8 @@ void recording_finish(struct recording *recording, const struct record *evidence
 
 void recording_close(struct recording *recording)
 {
-    free(recording->recorded_events);
-    free(recording->moves);
-    free(recording->writes);
+    deallocate(recording->recorded_events);
+    deallocate(recording->moves);
+    deallocate(recording->writes);
     map_close(&recording->sent);
 }

@@ -1,7 +1,5 @@
 #include "sim/observe/timeline/strip.h"
 
-#include <stdlib.h>
-
 #include "sim/base/sorted.h"
 
 /* Isolation is found by asking about every link: not for more nodes than a picture could show. */
@@ -231,12 +229,12 @@ struct strip *strip_new(void)
 static void free_lists(struct strip *strip)
 {
     for (uint32_t node = 0; strip->lanes && node <= strip->node_count; node++)
-        free(strip->lanes[node].items);
-    free(strip->lanes);
-    free(strip->states);
-    free(strip->terms);
-    free(strip->answers);
-    free(strip->members);
+        deallocate(strip->lanes[node].items);
+    deallocate(strip->lanes);
+    deallocate(strip->states);
+    deallocate(strip->terms);
+    deallocate(strip->answers);
+    deallocate(strip->members);
 }
 
 void strip_open(void *context, const struct cluster_state *cluster)
@@ -270,7 +268,7 @@ void strip_free(struct strip *strip)
         return;
     free_lists(strip);
     isr_history_free(strip->isr);
-    free(strip);
+    deallocate(strip);
 }
 
 const struct lane *strip_lane(const struct strip *strip, uint32_t node)

@@ -1,4 +1,3 @@
-#include <stdlib.h>
 
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/judge/promise.h"
@@ -39,7 +38,7 @@ static struct harm_sign find_excess_terms(const struct harm_view *view)
                   terms[i].at_ns - recent_ns[unnecessary % TERMS_LIMIT] <=
                       WITHIN_TIMEOUTS * health_of(view->cluster)->stall.timeout_ns;
     }
-    free(unexcused);
+    deallocate(unexcused);
     return (struct harm_sign){.count = churns ? unnecessary : 0, .limit_count = TERMS_LIMIT};
 }
 
