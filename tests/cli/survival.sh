@@ -194,3 +194,12 @@ plan joined '{"duration": "55s", "cluster": {"nodes": 3, "raft": {"preset": "rke
               {"at": "32s", "do": "partition", "sides": [["follower"], ["others"]], "for": "10s"}]}'
 expect "a second fault costs the quorum" 0 "$program" run "$folder/joined.json"
 tells "  and is named, although the first one lasted longer" "did not survive the network partition"
+
+plan held '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-3.9"}}, "network": {"transport": "messages"},
+ "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}], "clients": [{"produce": {"topic": "t", "every": "100ms"}, "at": "n3"}],
+ "timeline": [{"at": "30s", "do": "hold", "kinds": ["produce"], "for": "6s"}]}'
+plan stops '{"duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "clients": [{"propose": {"every": "1s", "until": "18s"}}],
+ "timeline": [{"at": "12s", "do": "disk-stall", "node": "leader", "for": "6s", "until_repaired": true}]}'
+results_with() { RAFTSIM_CHECKPOINTS=$1 "$program" sweep "$folder/$2.json" --runs 4 --jobs 1 --format csv; }
+holds "a request that is held when a rerun branches stays held" test "$(results_with all held)" = "$(results_with none held)"
+holds "a client that is about to stop when a rerun branches goes on" test "$(results_with all stops)" = "$(results_with none stops)"

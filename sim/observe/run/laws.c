@@ -63,10 +63,12 @@ bool laws_are_enabled(void)
     return enabled && strcmp(enabled, "1") == 0;
 }
 
-bool reruns_may_branch(void)
+enum checkpoint_mode checkpoint_mode(void)
 {
-    const char *replays = getenv("RAFTSIM_REPLAY");
-    return !replays || strcmp(replays, "1") != 0;
+    const char *mode = getenv("RAFTSIM_CHECKPOINTS");
+    if (mode && strcmp(mode, "none") == 0)
+        return CHECKPOINTS_NONE;
+    return mode && strcmp(mode, "all") == 0 ? CHECKPOINTS_ALL : CHECKPOINTS_IF_USEFUL;
 }
 
 void assert_laws(const struct measures *measures)

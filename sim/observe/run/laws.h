@@ -10,9 +10,10 @@ const char *find_broken_law(const struct measures *measures);
 /* Returns true if the environment has RAFTSIM_CHECK_LAWS=1. The tests set it; users' runs neither
  * pay for the laws nor stop at one. */
 bool laws_are_enabled(void);
-/* Returns false if the environment has RAFTSIM_REPLAY=1, with which tests compare the two ways of
- * making a rerun. */
-bool reruns_may_branch(void);
+/* Tests compare the two ways of making a rerun. RAFTSIM_CHECKPOINTS=none gives a run no checkpoint,
+ * and RAFTSIM_CHECKPOINTS=all one wherever it can have one. */
+enum checkpoint_mode { CHECKPOINTS_IF_USEFUL, CHECKPOINTS_NONE, CHECKPOINTS_ALL };
+enum checkpoint_mode checkpoint_mode(void);
 /* Ends the program with an internal error if a law is broken. */
 void assert_laws(const struct measures *measures);
 

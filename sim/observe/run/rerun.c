@@ -51,7 +51,7 @@ struct rerun {
     struct checkpoints checkpoints;
     struct map answers;
     struct fault_periods periods; /* of the original */
-    bool may_branch;
+    enum checkpoint_mode mode;
     bool compares_traces; /* only a user's code can differ, so this is usually off */
     uint64_t differs_ns;  /* a rerun had left the original's trace by then; 0: never */
 };
@@ -357,7 +357,8 @@ static void offer_checkpoint(void *context, uint64_t next_ns)
     const struct checkpoint next = {next_ns, run->cluster->popped, run->rerun->periods.count,
                                     .size = heap_size(run_heap(run))};
     const enum checkpoint_worth worth = checkpoint_worth(all, &next);
-    if (worth == WORTH_ALWAYS || (worth == WORTH_IF_LIKELY && is_rerun_likely(run)))
+    if (worth == WORTH_ALWAYS || run->rerun->mode == CHECKPOINTS_ALL ||
+        (worth == WORTH_IF_LIKELY && is_rerun_likely(run)))
         checkpoints_add(all, run_heap(run), next);
 }
 
@@ -398,7 +399,7 @@ void rerun_open(struct run *run, const struct run_options *options)
     if (!run->rerun) {
         run->rerun = allocate(1, sizeof *run->rerun);
         run->rerun->original = run;
-        run->rerun->may_branch = reruns_may_branch();
+        run->rerun->mode = checkpoint_mode();
     }
     struct rerun *rerun = run->rerun;
     map_clear(&rerun->answers);
@@ -407,7 +408,7 @@ void rerun_open(struct run *run, const struct run_options *options)
     run->world->on_fault_period =
         can_rerun && !(options && options->ignores_survival) ? store_period : NULL;
     run->world->before_step =
-        can_rerun && run_heap(run) && rerun->may_branch ? offer_checkpoint : NULL;
+        can_rerun && run_heap(run) && rerun->mode != CHECKPOINTS_NONE ? offer_checkpoint : NULL;
     run->world->hook_context = run;
     measures_set_reruns(run->measures,
                         (struct rerun_hook){can_rerun ? answer : NULL, run, &rerun->periods});

@@ -26,8 +26,6 @@ bool run_needs_confirming(const struct run *run);
 /* Judges a run that was stepped to its end (steps.h). */
 void run_judge(struct run *run);
 
-/* Only a user's library or elector can give two different runs for one seed. */
-bool scenario_runs_user_code(const struct scenario *scenario);
 bool runs_only_user_library(const struct scenario *scenario);
 
 /* A metric of the whole run, by a name that must exist; 0 if it has no value. */

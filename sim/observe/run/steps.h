@@ -4,6 +4,9 @@
 
 #include "sim/observe/run/state.h"
 
+/* Only a user's library or elector can give two different runs for one seed. */
+bool scenario_runs_user_code(const struct scenario *scenario);
+
 struct run *run_new(void);
 void run_free(struct run *run);
 /* Returns the heap that has all of the run's state, or NULL. Use it while changing that state. */

@@ -193,14 +193,6 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
     deallocate(second.items);
 }
 
-bool scenario_runs_user_code(const struct scenario *scenario)
-{
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (scenario->nodes[id].backend.build)
-            return true;
-    return scenario->elector && scenario->elector->build;
-}
-
 bool runs_only_user_library(const struct scenario *scenario)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++)

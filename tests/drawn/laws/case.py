@@ -49,10 +49,10 @@ class Case:
         self.incident = random_incident(self.seed)
         self.has_topics = has_topics(self.incident)
 
-    def command(self, *words: str) -> str:
-        """Runs raftsim and returns its output."""
+    def command(self, *words: str, **variables: str) -> str:
+        """Runs raftsim with further environment variables, and returns its output."""
         try:
-            ran = subprocess.run([self.program, *words], cwd=self.folder, env=ENVIRONMENT,
+            ran = subprocess.run([self.program, *words], cwd=self.folder, env=ENVIRONMENT | variables,
                                  capture_output=True, text=True, check=False, timeout=HUNG_SECONDS)
         except subprocess.TimeoutExpired as error:
             raise CommandFailed(f"{' '.join(words)} hung") from error

@@ -8,10 +8,11 @@ from laws.case import Case, require
 from laws.reading import harms, row_end_ms
 from laws.runner import law
 from laws.variants import exact
-from scenario_facts import Json
+from scenario_facts import Json, node_names, parse_ms
 from twin import omit, with_repairs_marked
 
 UNIT_MS = {"ms": 1, "s": 1000, "min": 60_000}
+WALL_TIME = re.compile(r'"wall_ms":\s*[\d.e-]+')
 NEVER = "100h"  # A rerun that diverges then is an ordinary run, except that it makes no reruns.
 
 
@@ -42,6 +43,34 @@ def reruns_change_no_trace(case: Case) -> Iterator[str]:
     case.counts["reruns"] += any("end_without_repair_ms" in row or "until_repaired" in row for row in run["outages"])
     if run["trace_hash"] != alone["trace_hash"]:
         yield "the reruns change the trace"
+
+
+def with_stops_and_holds(case: Case, scenario: Json) -> Json:
+    """Adds what a rerun must not have decided in advance: clients that stop soon after a repair, and held requests."""
+    ends = [action["end_ms"] for action in case.result()["actions"] if action.get("end_ms")]
+    if ends and case.chance.random() < 0.5:
+        until = exact(case.chance.choice(ends) + case.chance.choice([0, 30]))
+        scenario["clients"] = [{key: omit(value, "from") | {"until": until} if key in ("propose", "produce", "consume", "read") else value
+                                for key, value in client.items()} for client in scenario["clients"]]
+    if case.chance.random() < 0.3:
+        first = node_names(scenario)[0]
+        scenario["clients"] = [client | {"at": first} for client in scenario["clients"]]
+        start = parse_ms(scenario["duration"]) * case.chance.uniform(0.3, 0.7)
+        scenario["timeline"].append({"at": exact(start), "do": "hold", "kinds": ["produce" if case.has_topics else "call"],
+                                     "for": "6s", "optional": True})
+    return scenario
+
+
+@law("reruns")
+def branching_equals_replaying(case: Case) -> Iterator[str]:
+    """A run, and a sweep that reuses its memory, have the same results whether their reruns branch or replay."""
+    scenario = with_stops_and_holds(case, case.copy())
+    file = case.save("incident", with_repairs_marked(scenario) if case.seed % 2 else scenario)
+    for words in (["run", "--format", "json"], ["sweep", "--runs", "2", "--jobs", "1", "--format", "csv"]):
+        branched, replayed = (case.command(*words, file, RAFTSIM_CHECKPOINTS=mode) for mode in ("all", "none"))
+        case.counts["reruns"] += any(sign in replayed for sign in ('without_repair', '"not-survived"'))
+        if WALL_TIME.sub("", branched) != WALL_TIME.sub("", replayed):
+            yield f"`{words[0]}` prints other results with checkpoints"
 
 
 @law()
