@@ -76,7 +76,7 @@ expect "overlapping power losses cost the quorum" 1 "$program" run "$folder/over
 tells "  and the verdict says so" "no working quorum for 5 s"
 "$program" run "$folder/overlap.json" --set 'timeline[2]=null' >"$folder/out"
 holds "  but the first alone does not: only the slow leader's stall remains" \
-    eval 'says_like "was stalled for [0-9.]+ s by the disk slowdown" && lacks "working quorum"'
+    eval 'says_like "was stalled for [0-9.]+ s.* the disk slowdown" && lacks "working quorum"'
 "$program" explain "$folder/overlap.json" --runs 3 --jobs 1 >"$folder/out"
 holds "  so the second is named as a cause" blamed "power loss on n3"
 holds "  and five voters are advised, although a slow leader then still delays the failover" \

@@ -40,7 +40,7 @@ plan_timeline '{"seed": 685, "duration": "100s", "cluster": {"nodes": 5, "raft":
     {"uniform": ["1ms", "4ms"]}}, "clients": [{"propose": {"every": "250ms"}, "timeout": "10s"}], "timeline": [{"at": "22s",
     "do": "pause", "node": "leader", "for": "25s"}, {"at": "27s", "do": "apply-stall", "node": "leader", "for": "4s"}]}'
 tells "a stall that ended during its fault names the other fault that had to end" \
-    "without the repair of the state machine stall on n3"
+    "the state machine stall on n3 from"
 plan_timeline '{"seed": 886, "duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.0"}}, "network": {"latency":
     {"uniform": ["1ms", "4ms"]}}, "topics": [{"name": "pay", "partitions": 1, "replication_factor": 3,
     "min_insync_replicas": 3}], "elector": {"timeout": "18s"}, "clients": [{"produce": {"topic": "pay", "every": "100ms",

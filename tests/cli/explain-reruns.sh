@@ -61,6 +61,20 @@ holds "a fault with a problem of its own is not enough alone" eval 'blamed "disk
 
 beyond_sample || exit 0
 
+explain incidents/wiped-controller --runs 2
+holds "a procedure that also moves the controller names no cause" eval 'advised "Remove a member" && blamed "disk wipe" && ! blamed "votes again"'
+
+explain incidents/stopped-follower --runs 2
+holds "a cause that leaves the wait as it is says what it does end" advised "Without the shutdown" "Ends the harm, but does not cut the longest wait"
+
+explain incidents/moved-leader --runs 2 --format json
+holds "fewer failed requests are no new harm" reruns_have 'any(change("Halve the election"); (.is_pair | not) and (noted("New harm") | not))'
+
+explain incidents/wiped-follower --runs 4 --format json
+holds "a row that loses records only on other seeds says on how many" \
+    reruns_have 'any(changes[]; .this_seed.lost == 0 and .median.lost == 0 and noted("data lost in 2 of 5 runs"))'
+holds "at most three changes are shown, besides the causes" reruns_have '[changes[] | select(.shown and (.is_cause | not))] | length <= 3'
+
 explain incidents/slow-leader --runs 2 --format json
 holds "a reaction that only changes the kind of outage is no row" reruns_have '[change("Move leadership") | select(.is_pair | not)] == []'
 

@@ -187,10 +187,12 @@ plan stalls '{"seed": 49, "duration": "40s", "cluster": {"nodes": 3, "raft": {"p
  "network": {"latency": "500us"}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "13s", "do": "slow", "node": "leader", "add": "120ms", "for": "10s"}, {"at": "16.8s", "do": "crash", "node": "same-as:timeline[0]"}]}'
 expect "a leader that stalls twice and is then killed" 0 "$program" run "$folder/stalls.json"
-holds "  is named with its fault, and with a real length of the rerun" says_like "stalled for [0-9.]+ s by the slow.* after 60 s without the repair"
+holds "  is told with what its rerun kept and left out, and for how long" \
+    says_like "stalled for [0-9.]+ s, and was still down after 60 s in a rerun that kept the slow.* on, with no later faults"
 
 plan joined '{"duration": "55s", "cluster": {"nodes": 3, "raft": {"preset": "rke2"}}, "clients": [{"propose": {"every": "200ms"}}],
  "timeline": [{"at": "18s", "do": "disk-full", "node": "leader", "for": "30s"},
               {"at": "32s", "do": "partition", "sides": [["follower"], ["others"]], "for": "10s"}]}'
 expect "a second fault costs the quorum" 0 "$program" run "$folder/joined.json"
 tells "  and is named, although the first one lasted longer" "did not survive the network partition"
+holds "  and the rerun is said to keep both" says_like "in a rerun that kept the full disk on n. and the network partition"

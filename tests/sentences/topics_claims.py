@@ -746,13 +746,18 @@ def stalled_by_fault(ctx: Context, name: str, wait: Range, fault: str, at: Range
 
 @checks("group <w> was stalled for <d> by the <w> at <t>" + NO_RECOVERY)
 def group_stalled_by_fault(ctx: Context, group: str, wait: Range, fault: str, at: Range) -> bool:
-    return began_then(ctx, fault, at) and any(name.startswith(f"group {group} ") and until - since >= wait.low
-                                              for name, since, until in ctx.trace.outages("client"))
+    return began_then(ctx, fault, at) and group_stalled(ctx, group, wait)
 
 
-@checks("<w>" + NO_RECOVERY + " of the <w>")
-def stall_ended_with_other_repair(ctx: Context, stall: str, fault: str) -> Any:
-    return began_then(ctx, fault, Range(0, ctx.trace.end)) and judge_part(ctx, stall + STILL_DOWN)
+@checks("<w>, and was still down after <d> in a rerun that kept <w> from <t> on(?:, with no later faults)?(?:: .*)?")
+def rerun_kept_faults(ctx: Context, stall: str, _length: Range, faults: str, at: Range) -> Any:
+    return all(began_then(ctx, fault, Range(0, at.high)) for fault in re.split(r"(?:^|, | and )the ", faults)[1:]) and judge_part(
+        ctx, stall + STILL_DOWN)
+
+
+@checks("group <w> was stalled for <d>" + NO_RECOVERY)
+def group_stalled(ctx: Context, group: str, wait: Range) -> bool:
+    return any(name.startswith(f"group {group} ") and until - since >= wait.low for name, since, until in ctx.trace.outages("client"))
 
 
 @checks("the cluster was stalled for <d> by the <w> at <t>" + NO_RECOVERY,
@@ -770,13 +775,13 @@ def began_then(ctx: Context, fault: str, at: Range) -> bool:
 
 
 @checks("the cluster did not survive the fault: <p> had too few replicas to accept writes for <d>" + NO_RECOVERY,
-        "<p> was stalled for <d>" + NO_RECOVERY)
+        "<p> had too few replicas to accept writes for <d>" + NO_RECOVERY, "<p> was stalled for <d>" + NO_RECOVERY)
 def not_survived(ctx, name, wait):
     return any(until - since >= wait.low for _, since, until in ctx.trace.outages("writes", name) + ctx.trace.outages("client", name))
 
 
 @checks("the cluster did not survive the fault: it had no working quorum for <d>" + NO_RECOVERY,
-        "the cluster was stalled for <d>" + NO_RECOVERY, "no controller for <d>")
+        "it had no working quorum for <d>" + NO_RECOVERY, "the cluster was stalled for <d>" + NO_RECOVERY, "no controller for <d>")
 def had_no_controller(ctx, wait):
     return sum(until - since for _, since, _, until in ctx.trace.controller_outages()) >= wait.low
 

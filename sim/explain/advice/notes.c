@@ -1,4 +1,6 @@
 /* Finds what a change costs or leaves undone, and says so in notes on its row. */
+#include <string.h>
+
 #include "sim/explain/advice/advice.h"
 #include "sim/show/objectives.h"
 #include "sim/study/change/harms.h"
@@ -48,6 +50,9 @@ static uint32_t old_harms(const struct score *before, const struct score *after)
     bool is_longer = !is_unended(before, FIGURE_WAIT) &&
                      4 * before->figures[FIGURE_WAIT] < 3 * after->figures[FIGURE_WAIT];
     uint32_t harms = harms_not_new_after(before->harms);
+    /* The same goes for requests that fail during an outage. */
+    if (4 * before->figures[FIGURE_FAILED] >= 3 * after->figures[FIGURE_FAILED])
+        harms |= after->harms & HARM_BIT(requests_failed);
     return harms | (harms & HARMS_OF_WAITS && !is_longer ? HARMS_OF_WAITS : 0);
 }
 
@@ -207,8 +212,8 @@ static void note_side_effects(const struct advice *advice, struct row *row)
     if (fix->second)
         note_price(row, fix->second);
     if ((fix->shortens || fix->traits & NEEDS_DELAYS) && delays_are_placeholders(&advice->scenario))
-        add_note(row, NOTE_RISK, "Risks needless elections, as the delays are not measured.")
-            ->detail = placeholders_text(&advice->scenario);
+        add_note(row, NOTE_RISK, "Risks needless elections.")->detail =
+            placeholders_text(&advice->scenario);
     if (after->seen.fewest_voters == 1 && before->seen.fewest_voters > 1)
         add_note(row, NOTE_RISK, "Leaves a single voter, which survives no failure.");
     /* A timer can seem to help only because it makes a slow broker lose its place in the ISR. */
@@ -246,16 +251,21 @@ void note_removal(const struct advice *advice, struct row *row)
 
 void note_other_seeds(const struct advice *advice, struct row *row)
 {
-    const struct trial_variant *runs = advice->before;
-    uint32_t count = 0, harms = 0;
+    const struct trial_variant *runs = &row->fix.variant;
+    struct occurrence lost = {0}, unsafe = {0};
     for (uint32_t i = 0; i < runs->tried; i++) {
-        count += (runs->scores[i].harms & HARMS_OF_DATA) != 0;
-        harms |= runs->scores[i].harms & HARMS_OF_DATA;
+        count_occurrence(&lost, false, runs->scores[i].figures[FIGURE_LOST]);
+        count_occurrence(&unsafe, false, broke_safety_rule(&runs->scores[i]));
     }
-    if (count && !(runs->scores->harms & HARMS_OF_DATA))
-        add_note(row, NOTE_RISK,
-                 str("On %u of %s: %s.", count, str_counted(runs->tried - 1, "other seed"),
-                     harm_name(harms_first_in_table(harms))));
+    const struct occurrence *seen = lost.after ? &lost : &unsafe;
+    const char *harm =
+        str("%s%s", harm_name(lost.after ? HARM_data_lost : HARM_safety), share_text(seen));
+    for (size_t i = 0; i < row->note_count; i++)
+        if (strstr(row->notes[i].text, harm))
+            return;
+    if (seen->after && seen->after < seen->runs)
+        add_note(row, runs == advice->before ? NOTE_RISK : NOTE_REMAINS,
+                 str("%s.", str_capital(harm)));
 }
 
 /* ---- further runs ---- */

@@ -91,6 +91,16 @@ static void add_once(struct strs *sentences, struct strs *said, const char *sent
     strs_add(said, sentence);
 }
 
+/* Returns true if the row ends this seed's problem, although its first cell does not show that. */
+static bool has_unseen_gain(const struct advice *advice, const struct row *row)
+{
+    const struct goal *goal = &advice->trials.goal;
+    const struct score *after = row->fix.variant.scores;
+    return goal->measure.is_masked && !harms_have(after->harms, goal->harm) &&
+           !has_problem(after) &&
+           !falls_by_a_tenth(goal->size, amount_of(goal, after, FIGURE_MEASURE));
+}
+
 /* Returns what follows the row's own text: its remedy or its notes. */
 static const char *notes_text(const struct explain *explain, const struct advice *advice,
                               const struct row *row, struct strs *said)
@@ -99,6 +109,9 @@ static const char *notes_text(const struct explain *explain, const struct advice
     struct strs sentences = {0};
     if (row->kind == ROW_AS_WRITTEN)
         strs_add(&sentences, seeds_text(advice));
+    else if (has_unseen_gain(advice, row))
+        strs_add(&sentences, str("Ends the harm, but does not cut the %s.",
+                                 measure_title(&advice->trials.goal.measure, &advice->scenario)));
     if (row->remedy && (row->is_cause || row->is_enough_alone) &&
         !(brief && row->is_remedy_obvious))
         add_once(&sentences, said, str("Remedy: %s.", str_lower_initial(row->remedy)));
