@@ -19,10 +19,8 @@ static bool is_same_time(struct interval a, struct interval b)
 
 bool timeline_is_about_wait(const struct timeline *timeline, const struct service_wait *silence)
 {
-    const struct run_part part = timeline->part;
-    return part.kind == PART_WAIT &&
-           (is_same_time(part.time, (struct interval){silence->from_ns, silence->to_ns}) ||
-            is_same_time(part.time, wait_without_pause(silence->wait)));
+    return timeline->part.kind == PART_WAIT &&
+           is_same_time(timeline->part.time, wait_without_pause(silence->wait));
 }
 
 bool timeline_tells_as_request(const struct timeline *timeline, const struct service_wait *silence)

@@ -35,7 +35,7 @@ struct timeline {
     size_t count;
     bool is_about_terms; /* the verdict counts terms or failed elections */
     bool named_session_timeout;
-    bool has_row_for_wait; /* the part is a wait or a silence, and its end has a row */
+    bool has_row_for_wait; /* the row of a success states the length of the part */
     bool omits_fault;      /* a fault that may matter to the verdict has no row */
 };
 
@@ -101,7 +101,7 @@ void timeline_add_raft_events(struct timeline *timeline);
 
 /* ---- timeline_figures.c ---- */
 
-/* Returns true if the timeline's part is this silence, or the wait that ended with it. */
+/* Returns true if the timeline's part is the wait that ended with this silence. */
 bool timeline_is_about_wait(const struct timeline *timeline, const struct service_wait *silence);
 /* Returns true if the part is one slow request, whose row already tells the silence's wait. */
 bool timeline_tells_as_request(const struct timeline *timeline, const struct service_wait *silence);

@@ -94,6 +94,9 @@ plan_timeline '{"duration": "45s", "cluster": {"nodes": 4, "raft": {"preset": "k
     "objectives": {"client.wait_ms": "<= 5s"}, "timeline": [{"at": "22s", "do": "slow", "node": "leader", "add": "50ms", "for": "20s"}]}'
 holds "a wait counts from the request, although an older one succeeded meanwhile" \
     says_like "client.wait_ms was 18 s.* 27.205 s Client 1 completed.* after a wait of 18 s that began at 24.000 s"
+plan_timeline '{"duration": "45s", "cluster": {"nodes": 4, "raft": {"preset": "kubeadm"}}, "clients": [{"propose": {"every": "1s"}}],
+    "objectives": {"client.outage_ms": "<= 2s"}, "timeline": [{"at": "22s", "do": "slow", "node": "leader", "add": "50ms", "for": "20s"}]}'
+tells "  and does not replace the shorter time that the verdict quotes" "client.outage_ms was 14.8 s" "Client 1 had not been served for 14.8 s"
 plan_timeline '{"duration": "40s", "cluster": {"nodes": 6, "raft": {"preset": "consul"}}, "clients": [{"propose": {"every": "500ms"}}],
     "objectives": {"client.wait_ms": "<= 5s"}, "timeline": [{"at": "25s", "do": "disk-full", "node": "leader", "for": "10s"}]}'
 holds "a wait that omits the client's pause has one row, at the success" \

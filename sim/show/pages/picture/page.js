@@ -602,7 +602,7 @@ function findMarks({facts, records, kinds}) {
   const marked = ['campaign', 'voted', 'became_leader', 'crashed', 'started', 'paused', 'resumed',
     'serving', 'disconnected', 'action_begin', 'action_end'].map(name => kinds[name]);
   // A leader may seem to work when a fault ends, although the outage turns out to go on.
-  const isInOutage = time => facts.outages.some(({at, end, partitions, story}) => !partitions && !story && at < time && time < end);
+  const isInOutage = time => facts.outages.some(({at, end, partitions, story}) => !partitions && !story && at < time && time < (end ?? Infinity));
   for (let i = 0; i < records.count; i++) {
     if (records.kind[i] === kinds.serving && records.node[i] && isInOutage(records.at[i])) continue;
     if (marked.includes(records.kind[i]) || records.flags[i] & EVIDENCE) marks.push(i);
