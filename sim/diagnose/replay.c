@@ -12,18 +12,19 @@ enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 2
 enum { EXIT_MS = 100 }; /* the time from a member's removal until it exits */
 
 struct fault {
-    uint64_t at_ns, for_ns; /* in scenario time; for_ns is 0 if the fault lasts to the end */
-    uint64_t node;          /* the affected member, or 0 for the current leader */
-    bool any_follower;      /* target any follower, as `node` may lead with another seed */
-    const char *name;       /* the name of the action */
-    const char *more;       /* the action's other parameters, as JSON */
+    uint64_t at_ns;    /* in scenario time; first, for compare_numbers */
+    uint64_t for_ns;   /* 0 if the fault lasts to the end */
+    uint64_t node;     /* the affected member, or 0 for the current leader */
+    bool any_follower; /* target any follower, as `node` may lead with another seed */
+    const char *name;  /* the name of the action */
+    const char *more;  /* the action's other parameters, as JSON */
 };
 
 /* The time of one event, such as a campaign, in the logs (`logged_ns`) and in the scenario
  * (`at_ns`). Logs may cover days in which little happened, so the scenario shortens the gap between
  * consecutive events to at most QUIET_TIMEOUTS election timeouts. */
 struct time_anchor {
-    uint64_t logged_ns, at_ns;
+    uint64_t logged_ns, at_ns; /* logged_ns is first, for compare_numbers */
 };
 
 struct replay {
@@ -63,12 +64,6 @@ static void add_time_anchor(struct replay *replay, uint64_t logged_ns)
     replay->anchors[replay->anchor_count++] = (struct time_anchor){.logged_ns = logged_ns};
 }
 
-static int by_logged_time(const void *a, const void *b)
-{
-    const struct time_anchor *one = a, *other = b;
-    return (one->logged_ns > other->logged_ns) - (one->logged_ns < other->logged_ns);
-}
-
 /* Builds the table that maps logged times to scenario times. `origin_ns` becomes time 0. */
 static void build_time_mapping(struct replay *replay, uint64_t origin_ns)
 {
@@ -88,7 +83,7 @@ static void build_time_mapping(struct replay *replay, uint64_t origin_ns)
         add_time_anchor(replay, incident->downs[i].from_ns);
         add_time_anchor(replay, incident->downs[i].to_ns);
     }
-    stable_sort(replay->anchors, replay->anchor_count, sizeof *replay->anchors, by_logged_time);
+    stable_sort(replay->anchors, replay->anchor_count, sizeof *replay->anchors, compare_numbers);
     size_t kept = 0;
     for (size_t i = 0; i < replay->anchor_count; i++)
         if (replay->anchors[i].logged_ns >= origin_ns)
@@ -339,12 +334,6 @@ static void add_isolations(struct replay *replay)
     }
 }
 
-static int by_time(const void *a, const void *b)
-{
-    const struct fault *one = a, *other = b;
-    return (one->at_ns > other->at_ns) - (one->at_ns < other->at_ns);
-}
-
 /* Returns true if the scenario may aim this fault at any follower, not at one named member. The
  * member must have been a follower when the fault began. Also, no overlapping fault may target a
  * named member. */
@@ -386,7 +375,7 @@ static void derive_faults(struct replay *replay)
         fault->any_follower = can_target_any_follower(replay, fault);
         replay->duration_ns = over_ns > replay->duration_ns ? over_ns : replay->duration_ns;
     }
-    stable_sort(replay->faults, replay->fault_count, sizeof *replay->faults, by_time);
+    stable_sort(replay->faults, replay->fault_count, sizeof *replay->faults, compare_numbers);
 }
 
 /* ---- the scenario file ---- */

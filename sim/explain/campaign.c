@@ -6,34 +6,27 @@
 
 /* ---- what became of each vote ---- */
 
-static enum request_outcome of_refusal(const struct watched_vote *ballot)
-{
-    static const enum request_outcome answers[RAFT_NOTE_KINDS] = {
-        [RAFT_NOTE_REFUSED_VOTED] = ANSWER_VOTED,       [RAFT_NOTE_REFUSED_LEADER] = ANSWER_LEADER,
-        [RAFT_NOTE_REFUSED_LOG] = ANSWER_LOG,           [RAFT_NOTE_REFUSED_LEASE] = ANSWER_LEASE,
-        [RAFT_NOTE_REFUSED_PRIORITY] = ANSWER_PRIORITY, [RAFT_NOTE_REFUSED_STALE] = ANSWER_STALE,
-    };
-    return answers[ballot->note];
-}
+static const enum request_outcome outcome_of_refusal[RAFT_NOTE_KINDS] = {
+    [RAFT_NOTE_REFUSED_VOTED] = ANSWER_VOTED,       [RAFT_NOTE_REFUSED_LEADER] = ANSWER_LEADER,
+    [RAFT_NOTE_REFUSED_LOG] = ANSWER_LOG,           [RAFT_NOTE_REFUSED_LEASE] = ANSWER_LEASE,
+    [RAFT_NOTE_REFUSED_PRIORITY] = ANSWER_PRIORITY, [RAFT_NOTE_REFUSED_STALE] = ANSWER_STALE,
+};
 
-static enum request_outcome of_loss(const struct watched_vote *ballot)
-{
-    static const enum request_outcome answers[] = {[LOSS_CHANCE] = ANSWER_CHANCE,
-                                                   [LOSS_CUT] = ANSWER_CUT,
-                                                   [LOSS_PLAN] = ANSWER_PLAN,
-                                                   [LOSS_DOWN] = ANSWER_DOWN,
-                                                   [LOSS_NO_TRANSPORT] = ANSWER_NO_TRANSPORT,
-                                                   [LOSS_DISCARDED] = ANSWER_DISCARDED,
-                                                   [LOSS_BACKOFF] = ANSWER_UNSENT,
-                                                   [LOSS_CONNECTION] = ANSWER_CONNECTION,
-                                                   [LOSS_QUEUE] = ANSWER_UNSENT,
-                                                   [LOSS_REPLACED] = ANSWER_UNSENT};
-    return answers[ballot->lost - 1];
-}
+static const enum request_outcome outcome_of_loss[] = {[LOSS_CHANCE] = ANSWER_CHANCE,
+                                                       [LOSS_CUT] = ANSWER_CUT,
+                                                       [LOSS_PLAN] = ANSWER_PLAN,
+                                                       [LOSS_DOWN] = ANSWER_DOWN,
+                                                       [LOSS_NO_TRANSPORT] = ANSWER_NO_TRANSPORT,
+                                                       [LOSS_DISCARDED] = ANSWER_DISCARDED,
+                                                       [LOSS_BACKOFF] = ANSWER_UNSENT,
+                                                       [LOSS_CONNECTION] = ANSWER_CONNECTION,
+                                                       [LOSS_QUEUE] = ANSWER_UNSENT,
+                                                       [LOSS_REPLACED] = ANSWER_UNSENT};
 
-enum request_outcome vote_request_outcome(const struct campaign *campaign,
+enum request_outcome vote_request_outcome(const struct explain *explain,
                                           const struct watched_vote *ballot)
 {
+    const struct campaign *campaign = &explain->page.campaigns[ballot->campaign];
     bool heard = ballot->heard_ns != NONE_NS;
     if (heard && ballot->granted)
         return campaign->ended && ballot->heard_ns > campaign->ended_ns ? ANSWER_LATE
@@ -45,7 +38,7 @@ enum request_outcome vote_request_outcome(const struct campaign *campaign,
     if (late && (ballot->refused || !ballot->granted || ballot->answer_lost))
         return ballot->held ? ANSWER_HELD : ANSWER_ASKED_LATE;
     if (ballot->refused)
-        return of_refusal(ballot);
+        return outcome_of_refusal[ballot->note];
     if (heard && ballot->arrived_ns != NONE_NS)
         return ANSWER_REFUSED;
     if (ballot->answer_lost && ballot->granted && !ballot->held)
@@ -54,7 +47,7 @@ enum request_outcome vote_request_outcome(const struct campaign *campaign,
     if (ballot->lost == 1 + LOSS_DOWN && campaign->ended && ballot->lost_ns > campaign->ended_ns)
         return ANSWER_TRAVELS;
     if (ballot->lost && ballot->arrived_ns == NONE_NS)
-        return of_loss(ballot);
+        return outcome_of_loss[ballot->lost - 1];
     if (ballot->sent_ns == NONE_NS)
         return ANSWER_UNASKED;
     if (ballot->held)
@@ -95,7 +88,7 @@ struct raft_set votes_of(const struct explain *explain, uint32_t at)
     if (!campaign->prevote || !scenario_is_kraft(explain->page.scenario))
         return votes;
     for (uint32_t i = start->first; i < start->first + start->count; i++)
-        if (vote_request_outcome(campaign, &explain->watch->ballots[i]) != ANSWER_GRANTED)
+        if (vote_request_outcome(explain, &explain->watch->ballots[i]) != ANSWER_GRANTED)
             raft_set_remove(&votes, explain->watch->ballots[i].voter);
     return votes;
 }
@@ -207,7 +200,9 @@ const char *timeout_text(const struct explain *explain, uint32_t at)
     const char *deviation = deviation_text(explain, at);
     bool is_explained = *deviation || timer_expired_on_schedule(explain, at);
     return SENTENCES(str("%s reached its %s%s.", name_of(explain, campaign->node),
-                         start->backed_off ? "back-off" : timeout_name(start),
+                         start->backed_off      ? "back-off"
+                         : start->fetch_timeout ? "fetch timeout"
+                                                : "election timeout",
                          IF(is_explained, " of %s",
                             start->backed_off ? str_span(start->drawn) : drawn_text(start))),
                      deviation,
@@ -241,7 +236,7 @@ static const char *reason_text(const struct explain *explain, uint32_t at,
                                const struct watched_vote *ballot, const struct raft_set *group)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
-    enum request_outcome answer = vote_request_outcome(&explain->page.campaigns[at], ballot);
+    enum request_outcome answer = vote_request_outcome(explain, ballot);
     bool alone = raft_set_count(group) == 1;
     if (answer == ANSWER_VOTED)
         return str("for %s", alone && ballot->a == ballot->voter
@@ -270,29 +265,27 @@ static bool leads_itself(enum request_outcome answer, const struct watched_vote 
 /* A connection holds a request for a voter that is down, or loses it. Neither is why the vote is
  * missing. */
 static enum request_outcome answer_to_tell(const struct explain *explain,
-                                           const struct campaign *campaign,
                                            const struct watched_vote *ballot)
 {
-    enum request_outcome answer = vote_request_outcome(campaign, ballot);
+    enum request_outcome answer = vote_request_outcome(explain, ballot);
     bool never_arrived =
         (answer == ANSWER_TRAVELS || answer == ANSWER_CONNECTION) && ballot->arrived_ns == NONE_NS;
-    return never_arrived && node_was_down(explain, ballot->voter, campaign->at_ns) ? ANSWER_DOWN
-                                                                                   : answer;
+    uint64_t began_ns = explain->page.campaigns[ballot->campaign].at_ns;
+    return never_arrived && node_was_down(explain, ballot->voter, began_ns) ? ANSWER_DOWN : answer;
 }
 
 /* "n3 and n5 had voted for n3" */
 static const char *group_text(const struct explain *explain, uint32_t at,
                               const struct watched_vote *first, struct raft_set *said)
 {
-    const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
-    enum request_outcome answer = answer_to_tell(explain, campaign, first);
+    enum request_outcome answer = answer_to_tell(explain, first);
     struct raft_set group = {{0}};
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         bool alike = ballot->a == first->a && (answer == ANSWER_LEASE || ballot->b == first->b);
         alike |= answer == ANSWER_HELD || (answer == ANSWER_LOG && is_brief(explain));
-        if (answer_to_tell(explain, campaign, ballot) != answer || !alike ||
+        if (answer_to_tell(explain, ballot) != answer || !alike ||
             raft_set_has(said, ballot->voter) ||
             leads_itself(answer, ballot) != leads_itself(answer, first))
             continue;
@@ -305,23 +298,22 @@ static const char *group_text(const struct explain *explain, uint32_t at,
         JOIN(" ", names_text(explain, &group),
              phrase_text(explain, answer_phrases[answer].words, raft_set_count(&group)),
              reason_text(explain, at, first, &group));
-    enum request_outcome fate = vote_request_outcome(campaign, first);
+    enum request_outcome fate = vote_request_outcome(explain, first);
     return SENTENCES(str("%s.", refusal),
                      fate != ANSWER_CUT && fate != ANSWER_DOWN && !is_brief(explain)
-                         ? delayed_vote_text(explain, at, first)
+                         ? delayed_vote_text(explain, first)
                          : "");
 }
 
 const char *refusals_text(const struct explain *explain, uint32_t at)
 {
-    const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
     struct raft_set said = votes_of(explain, at);
     struct strs sentences = {0};
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         if (!raft_set_has(&said, ballot->voter) &&
-            vote_request_outcome(campaign, ballot) != ANSWER_GRANTED)
+            vote_request_outcome(explain, ballot) != ANSWER_GRANTED)
             strs_add(&sentences, group_text(explain, at, ballot, &said));
     }
     return strs_join(sentences, " ");
@@ -365,18 +357,13 @@ static const char *deciding_text(const struct explain *explain, uint32_t at)
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         if (ballot->heard_ns == explain->page.campaigns[at].ended_ns)
-            return delayed_vote_text(explain, at, ballot);
+            return delayed_vote_text(explain, ballot);
     }
     return "";
 }
 
 const char *campaign_text(const struct explain *explain, uint32_t at)
 {
-    static const char *const stops[] = {[STOP_NONE] = "",
-                                        [STOP_DOWN] = "The candidate went down.",
-                                        [STOP_PAUSE] = "The candidate was paused.",
-                                        [STOP_DISK] = "The candidate was blocked by its disk.",
-                                        [STOP_SLOW] = "The candidate was blocked."};
     const struct campaign *campaign = &explain->page.campaigns[at];
     const char *request = str(
         "%s%s asked for %s, and %s", occasion_text(explain, at), name_of(explain, campaign->node),
@@ -387,7 +374,9 @@ const char *campaign_text(const struct explain *explain, uint32_t at)
         return SENTENCES(
             str("%s after %s.", request, str_span(campaign->ended_ns - campaign->at_ns)),
             deciding_text(explain, at));
+    bool went_down = next_exit_ns(&explain->watch->events, campaign->node, campaign->at_ns) <=
+                     campaign->ended_ns;
     return SENTENCES(str("%s.", request), refusals_text(explain, at),
-                     campaign->failure == FAILURE_STOPPED ? stops[explain->watch->starts[at].stop]
-                                                          : "");
+                     IF(campaign->failure == FAILURE_STOPPED, "The candidate %s.",
+                        went_down ? "went down" : "was blocked"));
 }

@@ -40,7 +40,7 @@ enum request_outcome {
 #undef X
 };
 
-enum request_outcome vote_request_outcome(const struct campaign *campaign,
+enum request_outcome vote_request_outcome(const struct explain *explain,
                                           const struct watched_vote *ballot);
 const char *answer_name(enum request_outcome answer);
 /* Returns the voters whose votes counted for the campaign, including the candidate. */

@@ -88,10 +88,10 @@ const struct message_wait *delay_causing_campaign(const struct explain *explain,
     return heartbeat ? heartbeat : find_worst_message_delay(&explain->watch->waits, messages);
 }
 
-const struct message_wait *delay_blocking_vote(const struct explain *explain, uint32_t campaign,
+const struct message_wait *delay_blocking_vote(const struct explain *explain,
                                                const struct watched_vote *ballot)
 {
-    const struct campaign *begun = &explain->page.campaigns[campaign];
+    const struct campaign *begun = &explain->page.campaigns[ballot->campaign];
     uint64_t end_ns = begun->ended ? begun->ended_ns : explain->cluster->now_ns;
     struct message_filter messages = {.node = begun->node,
                                       .peer = ballot->voter,
@@ -106,13 +106,12 @@ const struct message_wait *delay_blocking_vote(const struct explain *explain, ui
     return find_worst_message_delay(&explain->watch->waits, messages);
 }
 
-const char *delayed_vote_text(const struct explain *explain, uint32_t campaign,
-                              const struct watched_vote *ballot)
+const char *delayed_vote_text(const struct explain *explain, const struct watched_vote *ballot)
 {
     /* When several messages are stuck on one link, only the oldest is stored. If that message is
      * older than the campaign, describe the stuck link instead of the message. */
-    const struct message_wait *wait = delay_blocking_vote(explain, campaign, ballot);
-    if (!wait || wait_sent_ns(wait) >= explain->page.campaigns[campaign].at_ns)
+    const struct message_wait *wait = delay_blocking_vote(explain, ballot);
+    if (!wait || wait_sent_ns(wait) >= explain->page.campaigns[ballot->campaign].at_ns)
         return delayed_message_text(explain, wait);
     return str("Messages from %s to %s had been held up since %s%s.",
                name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
@@ -194,7 +193,7 @@ void add_current_delay_lines(const struct explain *explain, struct lines *lines)
         }
     }
     if (count > LINKS_SHOWN)
-        lines_add(lines, "..",
-                  str("Messages are waiting on %s.",
-                      format_count_of_others(count - LINKS_SHOWN, "link")));
+        lines_add(
+            lines, "..",
+            str("Messages are waiting on %s.", str_counted(count - LINKS_SHOWN, "other link")));
 }

@@ -9,11 +9,10 @@
  * NULL if no connection was to blame. */
 const struct message_wait *delay_causing_campaign(const struct explain *explain, uint32_t campaign);
 /* Returns the delayed request or reply that explains a missing vote, or NULL. */
-const struct message_wait *delay_blocking_vote(const struct explain *explain, uint32_t campaign,
+const struct message_wait *delay_blocking_vote(const struct explain *explain,
                                                const struct watched_vote *ballot);
 /* Returns a sentence about the message delay, if any, that kept this voter's vote from arriving. */
-const char *delayed_vote_text(const struct explain *explain, uint32_t campaign,
-                              const struct watched_vote *ballot);
+const char *delayed_vote_text(const struct explain *explain, const struct watched_vote *ballot);
 
 /* Returns a verb phrase that says what happened to the message, such as "was held up for 1.5 s". */
 const char *delay_phrase_text(const struct explain *explain, const struct message_wait *wait);

@@ -5,7 +5,6 @@
 #include "sim/cluster/brokers/producer.h"
 #include "sim/explain/standstill.h"
 #include "sim/observe/judge/partition_health.h"
-#include "sim/observe/measure/service.h"
 
 #define RESOLUTION_NS (20 * NS_PER_MS)
 

@@ -5,8 +5,6 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/cluster/world/world.h"
-#include "sim/observe/run/account.h"
-#include "sim/scenario/epochs.h"
 #include "sim/scenario/round_trip.h"
 
 bool run_shows_library_bug(const struct run *run)

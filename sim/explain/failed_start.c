@@ -1,5 +1,4 @@
 /* Says why a cluster never started, for the reasons that `test` gives. */
-#include "sim/cluster/brokers/state.h"
 #include "sim/cluster/world/world.h"
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
@@ -7,7 +6,6 @@
 #include "sim/explain/explain.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/silent_node.h"
-#include "sim/observe/run/run.h"
 
 bool run_has_started(const struct run *run)
 {

@@ -6,8 +6,6 @@
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/subject.h"
-#include "sim/observe/run/account.h"
-#include "sim/observe/run/run.h"
 #include "sim/show/run_judgement.h"
 
 /* ---- a broken rule ---- */

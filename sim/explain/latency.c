@@ -1,7 +1,6 @@
 /* Explains a failed latency check with the leader's round-trip times to the clients and to a
  * quorum. */
 
-#include "sim/cluster/world/client.h"
 #include "sim/explain/cause.h"
 
 static bool is_latency_metric(const char *metric)

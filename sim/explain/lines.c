@@ -9,10 +9,8 @@ enum { COMMAND_COLUMN = 6, TEXT_COLUMN = 13 };
 struct labelled_line *lines_add(struct lines *lines, const char *label, const char *text)
 {
     lines->items = str_scope_grow(lines->items, lines->count, sizeof *lines->items);
-    struct labelled_line *line = &lines->items[lines->count++];
-    line->text = text;
-    line->label = str("%s", label);
-    return line;
+    lines->items[lines->count] = (struct labelled_line){str("%s", label), text, .at_ns = NS_MAX};
+    return &lines->items[lines->count++];
 }
 
 void lines_add_hint(struct lines *lines, const char *hint)
@@ -25,7 +23,7 @@ static const char *shown_label(const char *label)
 {
     static const struct {
         const char *label, *shown;
-    } names[] = {{"so", "summary"}, {"on the way", "messages"}, {"nobody", "replicas"}};
+    } names[] = {{"so", "summary"}, {"on the way", "messages"}};
     for (size_t i = 0; i < countof(names); i++)
         if (strcmp(label, names[i].label) == 0)
             return names[i].shown;
@@ -63,7 +61,8 @@ cJSON *lines_to_json(struct lines lines)
     cJSON *list = cJSON_CreateArray();
     for (uint32_t i = 0; i < lines.count; i++) {
         const struct labelled_line *line = &lines.items[i];
-        ADD_ITEM(list, OBJECT(KEY("what", line->label), KEY("text", line->text),
+        ADD_ITEM(list, OBJECT(KEY_IF(line->at_ns != NS_MAX, "at_ms", tree_of_ms(line->at_ns)),
+                              KEY("what", line->label), KEY("text", line->text),
                               KEY_IF(line->left_out.count, "rows", lines_to_json(line->left_out))));
     }
     return list;

@@ -15,7 +15,7 @@ struct lines {
 struct labelled_line {
     const char *label;
     const char *text;
-    uint64_t at_ns; /* only for a row of a timeline */
+    uint64_t at_ns; /* of a row of a timeline; otherwise NS_MAX */
     bool heading;   /* the text is the title of the lines below it */
     bool command; /* the text is a shell command, so it is wrapped in a way that a shell accepts */
     struct strs sets;      /* the command's overrides, which JSON shows as edits of the file */
@@ -28,7 +28,8 @@ struct labelled_line *lines_add(struct lines *lines, const char *label, const ch
 /* Gives the last line a sentence that names a flag or command. `hint` is not copied. */
 void lines_add_hint(struct lines *lines, const char *hint);
 void lines_print(const struct page *page, struct lines lines);
-/* Returns a JSON array of {what, text} objects, which the caller owns. A gap also has "rows". */
+/* Returns a JSON array of {what, text} objects, which the caller owns. A row of a timeline
+ * also has "at_ms", and a gap has "rows". */
 cJSON *lines_to_json(struct lines lines);
 
 #endif

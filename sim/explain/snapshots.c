@@ -1,6 +1,5 @@
 #include "sim/explain/snapshots.h"
 
-#include "sim/explain/explain.h"
 #include "sim/show/amounts.h"
 #include "sim/show/transport.h"
 

@@ -39,13 +39,15 @@ static const struct deed *deed_on(const struct cluster_state *cluster, uint32_t 
 static const char *stopped_text(const struct explain *explain, uint32_t id)
 {
     const struct cluster_state *cluster = explain->cluster;
-    const struct deed *deed = deed_on(cluster, id);
-    uint64_t since_ns = explain->watch->nodes[id].stopped_ns;
+    const struct watched_node *node = &explain->watch->nodes[id];
+    const struct record *exit = exit_before(&explain->watch->events, id, cluster->now_ns);
+    uint64_t since_ns = exit ? exit->at_ns : node->blocked_from_ns;
     const char *state = cluster->nodes[id]->running ? "blocked" : "down";
     return str("%s %s%s.", name_of(explain, id),
-               since_ns == NONE_NS ? str("is %s", state)
-                                   : str("has been %s since %s", state, str_at(since_ns)),
-               because_of_fault_text(explain, deed));
+               exit || node->blocked_to_ns == NONE_NS
+                   ? str("has been %s since %s", state, str_at(since_ns))
+                   : str("is %s", state),
+               because_of_fault_text(explain, deed_on(cluster, id)));
 }
 
 static const char *timer_text(const struct explain *explain, uint32_t id)
@@ -276,7 +278,7 @@ static struct lines state_lines(const struct explain *explain)
     if (scenario->node_count > NODES_TOLD)
         lines_add(&lines, "..",
                   str("The list omits %s.",
-                      format_count_of_others(scenario->node_count - NODES_TOLD, "node")));
+                      str_counted(scenario->node_count - NODES_TOLD, "other node")));
     const struct strs partitions =
         scenario->layout.partition_count ? describe_partitions(explain->cluster) : (struct strs){0};
     for (size_t i = 0; i < partitions.count; i++)

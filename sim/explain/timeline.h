@@ -14,7 +14,5 @@ struct lines timeline_of_verdict(const struct explain *explain, bool *omits_faul
 struct lines timeline_of_partition(const struct explain *explain, struct run_part part);
 /* Lists what happened to the Raft cluster in one of its outages, without the clients. */
 struct lines timeline_of_outage(const struct explain *explain, uint32_t outage_index);
-/* Returns a JSON array of {at_ms, what, text}. A row that counts those left out has no at_ms. */
-cJSON *timeline_to_json(struct lines rows);
 
 #endif

@@ -6,7 +6,7 @@
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/metrics/waits.h"
-#include "sim/observe/run/account.h"
+#include "sim/observe/run/run.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/subject.h"
 
@@ -361,7 +361,7 @@ void timeline_add_figures(struct timeline *timeline)
             timeline_require(timeline, part.time.from_ns, harm_text(timeline, id, part));
     }
     if (harms_have(run->account.harms, HARM_data_lost) &&
-        !stream_find_loss(explain->cluster->stream) && !measured_count(explain, "produce.lost") &&
+        !stream_find_loss(explain->cluster->stream) && run_metric(run, "produce.lost") == 0 &&
         timeline_covers(timeline, run->simulated_ns))
         timeline_require(timeline, run->simulated_ns, data_loss_cause_text(explain));
     if (judge->broken && timeline_covers(timeline, judge->at_ns))

@@ -38,8 +38,7 @@ static const char *loss_text(const struct explain *explain, uint32_t index)
     if (was_stopped_by_write(explain, index))
         return str("%s was the %s. %s.", name_of(explain, outage->lost), leader_noun(explain),
                    str_capital(cause));
-    return SENTENCES(str("The %s %s.", leader_noun(explain), cause),
-                     failed_transfer_text(explain, index));
+    return str("The %s %s.", leader_noun(explain), cause);
 }
 
 /* Without -v, only one delayed message is listed, and none that a fault blocked while it lasted. */

@@ -2,9 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/object.h"
 #include "sim/base/quantity.h"
-#include "sim/explain/timeline.h"
 #include "sim/explain/timeline_parts.h"
 
 enum {
@@ -147,12 +145,9 @@ static void choose_rows(struct row *rows, size_t count)
 
 static void add_gap(struct lines *lines, struct lines left_out)
 {
-    if (!left_out.count)
-        return;
-    struct labelled_line *gap =
-        lines_add(lines, "..", str("%s are left out.", str_counted(left_out.count, "row")));
-    gap->at_ns = NONE_NS;
-    gap->left_out = left_out;
+    const char *text = str("%s are left out.", str_counted(left_out.count, "row"));
+    if (left_out.count)
+        lines_add(lines, "..", text)->left_out = left_out;
 }
 
 struct lines timeline_rows(struct timeline *timeline)
@@ -188,13 +183,4 @@ struct lines timeline_rows(struct timeline *timeline)
     }
     add_gap(&lines, left_out);
     return lines;
-}
-
-cJSON *timeline_to_json(struct lines rows)
-{
-    cJSON *list = cJSON_CreateArray();
-    for (const struct labelled_line *row = rows.items; row < rows.items + rows.count; row++)
-        ADD_ITEM(list, OBJECT(KEY_IF(row->at_ns != NONE_NS, "at_ms", tree_of_ms(row->at_ns)),
-                              KEY("what", row->label), KEY("text", row->text)));
-    return list;
 }

@@ -19,12 +19,9 @@
 
 /* Why a node's election timer last restarted. */
 enum restart_how {
-    RESTART_STARTED,
+    RESTART_OTHER, /* it started, voted, entered a new term or stepped down */
     RESTART_HEARD,
-    RESTART_VOTED,
     RESTART_REFUSED, /* it refused a vote to an older log, and has a newer_log_timeout */
-    RESTART_TERM,
-    RESTART_STEPPED_DOWN,
     RESTART_CAMPAIGN
 };
 
@@ -37,8 +34,8 @@ struct restart {
 
 /* One voter's vote in one campaign. A time is NONE_NS if the event did not happen. */
 struct watched_vote {
-    uint32_t voter;
-    uint8_t lost; /* 1 + enum loss_reason if the request was lost, else 0 */
+    uint32_t voter, campaign; /* `campaign` is an index in watch->starts */
+    uint8_t lost;             /* 1 + enum loss_reason if the request was lost, else 0 */
     bool answer_lost;
     uint8_t note;                /* enum raft_note_kind of the refusal, if `refused` */
     bool refused, granted, held; /* held: the voter was blocked when it was asked */
@@ -52,9 +49,6 @@ struct watched_vote {
      * - stale request: the voter's term. */
     uint64_t a, b;
 };
-
-/* What stopped a candidate during its campaign. */
-enum stop { STOP_NONE, STOP_DOWN, STOP_PAUSE, STOP_DISK, STOP_SLOW };
 
 /* A node's state when it began a campaign. watch->starts[i] belongs to the run's campaign i. */
 struct campaign_start {
@@ -82,7 +76,6 @@ struct campaign_start {
         /* Start and end of the node's last blocked period, or 0 if it was never blocked. The end is
          * NONE_NS while the node is still blocked. */
         blocked_to_ns;
-    enum stop stop;
     uint64_t log_term, log_last;
 };
 
@@ -135,10 +128,6 @@ struct lost_leader {
      * arrive */
     bool leads;
     struct raft_set hung; /* voters whose disk writes hang */
-    uint64_t term;
-    /* a running node with a higher term that has a working link to or from the leader, or 0 */
-    uint32_t rival;
-    uint64_t rival_term;
     /* When the outage was noticed, the leader's oldest heartbeat that was still in flight to the
      * node that deposed it, or else to any node. `node` is 0 if there was none. */
     struct record heartbeat;
@@ -182,10 +171,9 @@ struct watched_node {
     bool follows, is_candidate;
     struct restart restart;
     uint32_t heard;
-    uint64_t heard_ns;   /* when it last heard from its leader */
-    uint64_t quit_ns;    /* when it stepped down because it had no quorum */
-    uint64_t stopped_ns; /* when it crashed or became blocked */
-    uint64_t skipped;    /* ticks fast-forwarded since the timer restarted */
+    uint64_t heard_ns; /* when it last heard from its leader */
+    uint64_t quit_ns;  /* when it stepped down because it had no quorum */
+    uint64_t skipped;  /* ticks fast-forwarded since the timer restarted */
     uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* see struct campaign_start */
     uint64_t led_term;                                   /* see struct lost_leader */
     uint32_t last;                                       /* 1 + the index of its last campaign */

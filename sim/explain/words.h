@@ -45,12 +45,8 @@ bool has_controller(const struct run *run);
 const char *leader_noun(const struct explain *explain);
 /* Returns the name of the messages that show a leader is alive, such as "heartbeats". */
 const char *leader_heartbeat_noun(const struct explain *explain);
-/* Returns the name of the timeout that started the campaign, such as "election timeout". */
-const char *timeout_name(const struct campaign_start *start);
 /* Returns the fault's line in the scenario file, as in " (line 24)", or "" if `fault` is NULL. */
 const char *scenario_line_text(const struct explain *explain, const struct deed *fault);
-/* Formats a count of other things, such as "3 other partitions". */
-const char *format_count_of_others(uint64_t count, const char *noun);
 /* Returns where the timeline entry is written, such as "line 24". */
 const char *entry_place(const struct explain *explain, uint32_t entry_index);
 const char *partition_name_of(const struct explain *explain, uint32_t partition);
@@ -73,8 +69,6 @@ const char *because_of_fault_text(const struct explain *explain, const struct de
 /* Returns true if the node is down and nothing in the scenario brings it back: a fault that never
  * ends keeps it down or fails its writes. */
 bool is_permanently_down(const struct explain *explain, uint32_t node);
-/* Returns the run's value of a metric that is a count, or 0 if the run does not measure it. */
-uint64_t measured_count(const struct explain *explain, const char *metric);
 /* Returns how much of the time passed without a working Raft leader. */
 uint64_t leaderless_ns_during(const struct run *run, struct interval time);
 /* Returns the duration of an outage. An open outage counts up to the end of the run. */

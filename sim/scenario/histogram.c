@@ -96,7 +96,7 @@ static const char *choose_histogram(const char *file, const struct bucket_sample
 
 /* ---- reading its buckets ---- */
 
-struct bucket {
+struct bucket {               /* bound_ns is first, for compare_numbers */
     uint64_t bound_ns, count; /* `count` is cumulative, in units of 1 / BUCKET_COUNT_ONE */
     size_t series;            /* number of series that have this bound */
 };
@@ -125,13 +125,6 @@ bool parse_bucket_count(const char *text, uint64_t *count)
     const char *end;
     struct decimal number;
     return decimal_parse(text, &end, &number) && decimal_units(&number, BUCKET_COUNT_ONE, count);
-}
-
-static int compare_bucket_bounds(const void *a, const void *b)
-{
-    uint64_t left = ((const struct bucket *)a)->bound_ns;
-    uint64_t right = ((const struct bucket *)b)->bound_ns;
-    return (left > right) - (left < right);
 }
 
 /* Adds a Prometheus sample's count to the bucket with the same upper bound. If a series has a
@@ -214,8 +207,7 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
     for (size_t i = 0; ok && i < samples->count; i++)
         if (strcmp(samples->items[i].name, name) == 0)
             ok = add_to_bucket(&histogram, &samples->items[i], error);
-    stable_sort(histogram.buckets, histogram.count, sizeof *histogram.buckets,
-                compare_bucket_bounds);
+    stable_sort(histogram.buckets, histogram.count, sizeof *histogram.buckets, compare_numbers);
     ok = ok && check_buckets(&histogram, error);
     if (ok)
         write_buckets(histogram.buckets, histogram.count, written);

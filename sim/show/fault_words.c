@@ -4,7 +4,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/base/quantity.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/scenario/bind.h"
 #include "sim/show/amounts.h"

@@ -4,9 +4,7 @@
 #include <string.h>
 
 #include "sim/backends/ability.h"
-#include "sim/base/hint.h"
 #include "sim/base/paths.h"
-#include "sim/base/quantity.h"
 #include "sim/scenario/usual_client.h"
 #include "sim/show/amounts.h"
 #include "sim/show/setup.h"

@@ -35,7 +35,7 @@ check_cause_and_fix "the larger of two sites fails" two-sites "n1, n2 and n3 wer
     "Move a voter to a third site"
 check_cause_and_fix "NATS groups queue for the disk to vote" votes-wait-for-disk "Disk writes took up to 29.9 s, longer than the election timeout." \
     "Use faster, healthy disks"
-holds "candidates that wait for their disks did not go down" eval 'says "The candidate was blocked by its disk" && lacks "candidate went down"'
+holds "candidates that wait for their disks did not go down" eval 'says "The candidate was blocked" && lacks "candidate went down"'
 check_cause_and_fix "a dead peer holds up what is sent to the others" peer-black-holed "the simulated bug \`shared_send_queue\` (" \
     "Fix the loop that drives the Raft library" "cluster.raft.shared_send_queue=false"
 check_cause_and_fix "Redpanda servers are short of CPU" cpu-stalls "cause: the recurring process pause" \

@@ -302,7 +302,7 @@ def vote_was_split(ctx, term, nodes):
             and not ctx.facts.find("became_leader", term=term))
 
 
-@checks_sentence("^The candidate (?=went down|was paused|was blocked){w}[.]")
+@checks_sentence("^The candidate (?=went down|was blocked){w}[.]")
 def candidate_stopped(ctx, how):
     ballots = Ballots(ctx.facts, ctx.campaign)
     return ballots.last["record"] == "crashed" if how == "went down" else ballots.during("paused", node=ctx.node)

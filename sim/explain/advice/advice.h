@@ -88,7 +88,6 @@ void add_reruns_json(const struct explain *explain, const struct advice *advice,
 /* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
  * partitions that have no replica left to lead them (trouble.c). */
 struct recovery_steps list_recovery_steps(const struct explain *explain);
-const char *recovery_title(const struct explain *explain);
 
 /* ---- internal to this folder ---- */
 

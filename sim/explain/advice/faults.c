@@ -56,18 +56,12 @@ static bool hits_only_clients(const struct item *entry)
         &(struct deed){.action = entry->action, .params = entry->params}, ~of_clients);
 }
 
-/* Returns the first fault that the timeline entry injected in the run, or NULL. */
-static const struct deed *first_firing_of(const struct fixes *fixes, const struct item *entry)
-{
-    const struct fault_query query = {.item = (uint32_t)(entry - fixes->scenario->items) + 1};
-    return fault_next(fixes->run->cluster, &query, NULL);
-}
-
 /* Returns true if the timeline entry's fault ends at some point. Checks the actual end if the fault
  * fired, because a heal action can end a fault that has no duration. */
 static bool is_fault_temporary(const struct fixes *fixes, const struct item *entry)
 {
-    const struct deed *fault = first_firing_of(fixes, entry);
+    const struct fault_query query = {.item = (uint32_t)(entry - fixes->scenario->items) + 1};
+    const struct deed *fault = fault_next(fixes->run->cluster, &query, NULL);
     return fault ? fault_end_ns(fault) < NS_MAX : entry->for_given;
 }
 

@@ -185,17 +185,6 @@ uint64_t longest_outage_ns(const struct fixes *fixes, uint64_t from_ns, uint64_t
     return longest_ns;
 }
 
-/* Returns the entry's index in its list in the scenario: "timeline" or "chaos". */
-static uint32_t entry_index(const struct scenario *scenario, const struct item *entry)
-{
-    return (uint32_t)(entry - scenario->items) - (entry->chaos ? timeline_count(scenario) : 0);
-}
-
-const char *timeline_entry_path(const struct scenario *scenario, const struct item *entry)
-{
-    return str("%s[%u]", entry->chaos ? "chaos" : "timeline", entry_index(scenario, entry));
-}
-
 const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry)
 {
     return cJSON_GetArrayItem(json_member(fixes->tree, entry->chaos ? "chaos" : "timeline"),

@@ -140,9 +140,6 @@ const struct node_plan *typical_node(const struct scenario *scenario);
 /* Returns the name of the simulated system's preset, which selects the commands and versions in the
  * advice. Returns NULL if there is no preset, or if the nodes run a user's library. */
 const char *system_of(const struct scenario *scenario);
-/* These return a timeline entry's path in the scenario, such as "timeline[2]", and the entry's
- * JSON. */
-const char *timeline_entry_path(const struct scenario *scenario, const struct item *entry);
 const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry);
 /* Formats a name as one component of a --set key path, such as .n1 or ["eu.a"]. */
 const char *path_key(const char *name);

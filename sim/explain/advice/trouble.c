@@ -96,6 +96,11 @@ static struct interval time_for_repair(const struct explain *explain, uint64_t s
     return (struct interval){max_u64(since_ns + 1, explain->run->duration_ns), NS_MAX};
 }
 
+static bool ends_without_leader(const struct explain *explain)
+{
+    return explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN;
+}
+
 /* Returns the Raft outage that the timeline is about, or else the longest. */
 static uint32_t outage_to_explain(const struct explain *explain)
 {
@@ -110,9 +115,8 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
 {
     enum { TIMEOUTS = 4 };
     const struct page *page = &explain->page;
-    uint32_t last = page->episode_count - 1;
-    bool open = page->episodes[last].outcome == OUTCOME_OPEN;
-    uint32_t outage_index = open ? last : outage_to_explain(explain);
+    bool open = ends_without_leader(explain);
+    uint32_t outage_index = open ? page->episode_count - 1 : outage_to_explain(explain);
     const struct no_quorum *missing = quorum_loss_explaining(explain, outage_index);
     /* An outage that lasts to the end of the run needs recovery steps, however short it is, unless
      * the missing voters are back by then. Outages caused by slow disks must pass the duration test
@@ -123,14 +127,6 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
     bool lasts = outage_duration_ns(page->report->run, &page->episodes[outage_index]) >= least_ns;
     return lasts && (open || quorum_missing_ns(explain, outage_index) * 2 >= least_ns) ? missing
                                                                                        : NULL;
-}
-
-/* Returns the voters outside the largest connected group. */
-static struct raft_set absent_voters(const struct no_quorum *missing)
-{
-    struct raft_set absent = missing->members.voters;
-    set_remove_all(&absent, &missing->most);
-    return absent;
 }
 
 /* Returns true if one fault cuts the node off from all other voters when the period without a
@@ -282,11 +278,12 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
     const struct scenario *scenario = explain->page.scenario;
     const char *system = system_of(scenario);
     const char *dash = system ? strrchr(system, '-') : NULL;
-    struct raft_set absent = absent_voters(missing);
+    struct raft_set absent = missing->members.voters;
+    set_remove_all(&absent, &missing->most);
     const struct raft_set erased = extract_erased_nodes(explain, missing->from_ns, &absent);
     const struct raft_set back = running_nodes(explain, absent);
     uint32_t count = raft_set_count(&absent);
-    bool is_over = explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
+    bool is_over = !ends_without_leader(explain);
     struct trouble trouble = {
         .system = system,
         .version = dash ? dash + 1 : "",
@@ -340,6 +337,12 @@ static void add_quorum_recovery_advice(const struct explain *explain, struct rec
 }
 
 /* ---- partitions ---- */
+
+static const char *partitions_text(const struct explain *explain, uint32_t first, uint32_t count)
+{
+    return JOIN(" and ", partition_name_of(explain, first),
+                count > 1 ? str_counted(count - 1, "other partition") : "");
+}
 
 /* The partitions that are leaderless at the end of the run, because every replica that may lead
  * them is down or cannot reach the controller. */
@@ -422,26 +425,20 @@ static void add_exited_brokers_step(const struct explain *explain, const struct 
             names_text(explain, exited)));
 }
 
-/* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
-static void add_offline_partition_advice(const struct explain *explain,
+/* Adds advice for an operator on getting leaders for the offline partitions. */
+static void add_offline_partition_advice(const struct explain *explain, struct offline offline,
                                          struct recovery_steps *advice)
 {
     const struct scenario *scenario = explain->page.scenario;
-    struct offline offline = find_offline_partitions(explain);
-    if (!offline.count)
-        return;
     struct raft_set erased =
         extract_erased_nodes(explain, explain->run->simulated_ns, &offline.eligible);
     const struct raft_set erased_others =
         extract_erased_nodes(explain, explain->run->simulated_ns, &offline.others);
     set_add_all(&erased, &erased_others);
-    const char *names =
-        JOIN(" and ", partition_name_of(explain, offline.first),
-             offline.count > 1 ? format_count_of_others(offline.count - 1, "partition") : "");
     const struct raft_set in_sync_running = running_nodes(explain, offline.eligible);
     const struct raft_set others_running = running_nodes(explain, offline.others);
     struct offline_partitions evidence = {
-        .names = names,
+        .names = partitions_text(explain, offline.first, offline.count),
         .in_sync = names_text(explain, &offline.eligible),
         .others = names_text(explain, &offline.others),
         .erased = set_empty(&erased) ? NULL : names_text(explain, &erased),
@@ -534,50 +531,31 @@ static const char *step_for_starved_partitions(const struct explain *explain,
     return "Move the missing replicas to working brokers (not simulated).";
 }
 
-static void add_starved_partition_advice(const struct explain *explain,
-                                         struct recovery_steps *advice)
-{
-    const struct starved starved = find_starved_partitions(explain);
-    if (!starved.count)
-        return;
-    const char *names =
-        JOIN(" and ", partition_name_of(explain, starved.first),
-             starved.count > 1 ? format_count_of_others(starved.count - 1, "partition") : "");
-    steps_add(advice, RECOVERY_START, "replicas",
-              str("%s %s a leader, but too few followers to accept writes. %s", names,
-                  starved.count > 1 ? "have" : "has",
-                  step_for_starved_partitions(explain, &starved)));
-}
-
-static bool ends_without_leader(const struct explain *explain)
-{
-    return explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN;
-}
-
 struct recovery_steps list_recovery_steps(const struct explain *explain)
 {
+    struct recovery_steps steps = {0};
     if (run_shows_library_bug(explain->run) || explain->run->end == RUN_MISSED_TARGET)
-        return (struct recovery_steps){0};
-    bool is_offline = find_offline_partitions(explain).count > 0;
-    bool partitions_work = !is_offline && !find_starved_partitions(explain).count;
-    struct recovery_steps steps = {.is_hindsight =
-                                       partitions_work && !ends_without_leader(explain)};
+        return steps;
+    const struct offline offline = find_offline_partitions(explain);
+    const struct starved starved = find_starved_partitions(explain);
+    steps.is_hindsight = !offline.count && !starved.count && !ends_without_leader(explain);
     /* Steps for a past quorum loss would read as steps for the partitions that are down now. */
-    if (ends_without_leader(explain) || partitions_work)
+    if (ends_without_leader(explain) || steps.is_hindsight)
         add_quorum_recovery_advice(explain, &steps);
-    if (is_offline)
-        add_offline_partition_advice(explain, &steps);
-    else if (!ends_without_leader(explain))
-        add_starved_partition_advice(explain, &steps);
+    if (offline.count) {
+        steps.title = "HOW TO GET LEADERS AGAIN";
+        add_offline_partition_advice(explain, offline, &steps);
+    } else if (ends_without_leader(explain)) {
+        steps.title = "HOW TO GET A QUORUM AGAIN";
+    } else if (starved.count) {
+        steps.title = "HOW TO GET WRITES ACCEPTED AGAIN";
+        steps_add(&steps, RECOVERY_START, "replicas",
+                  str("%s %s a leader, but too few followers to accept writes. %s",
+                      partitions_text(explain, starved.first, starved.count),
+                      starved.count > 1 ? "have" : "has",
+                      step_for_starved_partitions(explain, &starved)));
+    } else {
+        steps.title = "HOW TO GET THE QUORUM BACK SOONER NEXT TIME";
+    }
     return steps;
-}
-
-const char *recovery_title(const struct explain *explain)
-{
-    if (find_offline_partitions(explain).count)
-        return "HOW TO GET LEADERS AGAIN";
-    if (ends_without_leader(explain))
-        return "HOW TO GET A QUORUM AGAIN";
-    return find_starved_partitions(explain).count ? "HOW TO GET WRITES ACCEPTED AGAIN"
-                                                  : "HOW TO GET THE QUORUM BACK SOONER NEXT TIME";
 }

@@ -42,17 +42,15 @@ static cJSON *tree_of_wait(const struct explain *explain, const struct message_w
                   KEY("text", delayed_message_text(explain, wait)));
 }
 
-static cJSON *tree_of_ballot(const struct explain *explain, uint32_t at,
-                             const struct watched_vote *ballot)
+static cJSON *tree_of_ballot(const struct explain *explain, const struct watched_vote *ballot)
 {
-    const struct campaign *campaign = &explain->page.campaigns[at];
     return OBJECT(KEY("voter", name_of(explain, ballot->voter)),
-                  KEY("answer", answer_name(vote_request_outcome(campaign, ballot))),
+                  KEY("answer", answer_name(vote_request_outcome(explain, ballot))),
                   KEY("sent_ms", tree_of_time(ballot->sent_ns)),
                   KEY("arrived_ms", tree_of_time(ballot->arrived_ns)),
                   KEY("answered_ms", tree_of_time(ballot->answered_ns)),
                   KEY("heard_ms", tree_of_time(ballot->heard_ns)),
-                  KEY("held_up", tree_of_wait(explain, delay_blocking_vote(explain, at, ballot))));
+                  KEY("held_up", tree_of_wait(explain, delay_blocking_vote(explain, ballot))));
 }
 
 static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
@@ -61,7 +59,7 @@ static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
     const struct campaign_start *start = &explain->watch->starts[at];
     cJSON *ballots = cJSON_CreateArray();
     for (uint32_t i = 0; i < start->count; i++)
-        ADD_ITEM(ballots, tree_of_ballot(explain, at, &explain->watch->ballots[start->first + i]));
+        ADD_ITEM(ballots, tree_of_ballot(explain, &explain->watch->ballots[start->first + i]));
     return OBJECT(KEY("at_ms", tree_of_ms(campaign->at_ns)),
                   KEY("node", name_of(explain, campaign->node)), KEY("term", campaign->term),
                   KEY("prevote", campaign->prevote),
@@ -84,8 +82,7 @@ static cJSON *tree_of_episode(const struct explain *explain, uint32_t at)
     return OBJECT(
         KEY("cause", cause_name(episode->cause)), KEY("at_ms", tree_of_ms(episode->begin_ns)),
         KEY_OR_NULL(episode->outcome != OUTCOME_OPEN, "end_ms", tree_of_time(episode->end_ns)),
-        KEY("words", timeline_to_json(timeline_of_outage(explain, at))),
-        KEY("campaigns", campaigns));
+        KEY("words", lines_to_json(timeline_of_outage(explain, at))), KEY("campaigns", campaigns));
 }
 
 static void add_episodes(const struct explain *explain, cJSON *tree)
@@ -134,7 +131,7 @@ static cJSON *tree_of_timeline(const struct explain *explain, struct run_part pa
         KEY("from_ms", tree_of_ms(part.time.from_ns)), KEY("to_ms", tree_of_ms(part.time.to_ns)),
         KEY_OR_NULL(part.client, "client", part.client),
         KEY_OR_NULL(part.partition, "partition", partition_name_of(explain, part.partition - 1)),
-        KEY("words", timeline_to_json(rows)));
+        KEY("words", lines_to_json(rows)));
 }
 
 static cJSON *tree_of_partition_outages(const struct explain *explain)

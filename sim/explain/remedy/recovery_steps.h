@@ -32,6 +32,7 @@ struct step {
 struct recovery_steps {
     struct step *steps;
     uint32_t count;
+    const char *title; /* of the section in an explanation */
     bool is_hindsight; /* the outage is over, and the steps would only have shortened it */
 };
 

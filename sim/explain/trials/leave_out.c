@@ -3,11 +3,7 @@
 void variant_leave_out(struct trial_variant *variant, const struct scenario *scenario,
                        const struct item *entry)
 {
-    uint32_t index = (uint32_t)(entry - scenario->items);
-    if (entry->chaos)
-        variant_add_override(variant, "chaos[%u].skip=true", index - timeline_count(scenario));
-    else
-        variant_add_override(variant, "timeline[%u].skip=true", index);
+    variant_add_override(variant, "%s.skip=true", timeline_entry_path(scenario, entry));
 }
 
 static void add_optional_entries(struct strs *sets, const struct scenario *scenario,

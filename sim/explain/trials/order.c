@@ -1,7 +1,6 @@
 /* Warns if a scenario is too optimistic because its messages can overtake each other. Over TCP, one
  * delayed message also holds up later heartbeats, so the cluster may lose its leader more often. */
 #include "sim/explain/trials/trial.h"
-#include "sim/study/sides/runs.h"
 
 /* Returns true if some link can delay a message by at least a quarter of an election timeout beyond
  * its median latency, while later messages overtake it. Over TCP, the later messages would be

@@ -64,6 +64,16 @@ uint32_t timeline_count(const struct scenario *scenario)
     return count;
 }
 
+uint32_t entry_index(const struct scenario *scenario, const struct item *entry)
+{
+    return (uint32_t)(entry - scenario->items) - (entry->chaos ? timeline_count(scenario) : 0);
+}
+
+const char *timeline_entry_path(const struct scenario *scenario, const struct item *entry)
+{
+    return str("%s[%u]", entry->chaos ? "chaos" : "timeline", entry_index(scenario, entry));
+}
+
 void add_writing_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     enum { WRITES_MAX = 1000, TOPICS_MAX = 4 };

@@ -185,7 +185,7 @@ static uint32_t partition_conditions(const struct isr_change *change,
 
 /* An increment or decrement of one gauge. */
 struct step {
-    uint64_t at_ns;
+    uint64_t at_ns; /* first, for compare_numbers */
     uint32_t gauge;
     bool up;
 };
@@ -247,12 +247,6 @@ static void add_outage_gauge_steps(struct steps *steps, const struct measures *m
     }
 }
 
-static int compare_step_times(const void *a, const void *b)
-{
-    uint64_t x = ((const struct step *)a)->at_ns, y = ((const struct step *)b)->at_ns;
-    return (x > y) - (x < y);
-}
-
 size_t isr_readings(const struct isr_history *history, const struct scenario *scenario,
                     const struct measures *measures, struct isr_reading **readings)
 {
@@ -260,7 +254,7 @@ size_t isr_readings(const struct isr_history *history, const struct scenario *sc
     add_isr_gauge_steps(&steps, history, scenario);
     add_leader_gauge_steps(&steps, measures);
     add_outage_gauge_steps(&steps, measures);
-    stable_sort(steps.items, steps.count, sizeof *steps.items, compare_step_times);
+    stable_sort(steps.items, steps.count, sizeof *steps.items, compare_numbers);
     struct isr_reading *items = allocate(steps.count + 1, sizeof *items);
     size_t last = 0;
     for (size_t i = 0; i < steps.count; i++) {

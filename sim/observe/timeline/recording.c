@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/brokers/state.h"
 #include "sim/cluster/user_log.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
@@ -29,8 +28,6 @@ static const uint8_t *const routine_kinds =
           RECORD_PROPOSED, RECORD_PROPOSAL_FORWARDED, RECORD_CALLED, RECORD_ANSWERED,
           RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
           RECORD_PARTITION_LEFT, RECORD_USER_LOG);
-static const uint8_t *const move_kinds =
-    KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
 /* A message is drawn as an arrow if it causes one of these trace events. */
 static const uint8_t *const change_kinds = KINDS(
     RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
@@ -240,23 +237,6 @@ static void follow_entries(struct recording *recording, const struct cluster_sta
 
 /* ---- lifecycle ---- */
 
-static void record_partition_change(struct recording *recording,
-                                    const struct cluster_state *cluster,
-                                    const struct record *record)
-{
-    bool changed = record->kind == RECORD_PARTITION_CHANGED;
-    const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
-    recording->moves = make_room(recording->moves, &recording->move_room, recording->move_count + 1,
-                                 sizeof *recording->moves);
-    recording->moves[recording->move_count++] = (struct partition_move){
-        .at_ns = record->at_ns,
-        .partition = (uint32_t)record->index,
-        .node = (uint16_t)(changed ? record->peer : record->node),
-        .isr = changed ? metadata->partitions[record->index].isr : 0,
-        .kind = record->kind,
-    };
-}
-
 /* Returns true if this trace event is a message stall that directly follows a longer stall on the
  * same link at the same instant. Of the messages released together, only the first one's stall is
  * stored, because it waited longest. */
@@ -273,8 +253,7 @@ static bool is_redundant_stall_event(const struct recording *recording, const st
 }
 
 /* Stores one trace event, unless it is of an ignored kind or a redundant stall. If the recording is
- * full, first drops older routine traffic. Partition changes also go into recording->moves, except
- * those of the offsets topic. */
+ * full, first drops older routine traffic. */
 static void store_trace_event(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {
@@ -286,9 +265,6 @@ static void store_trace_event(void *state, const struct cluster_state *cluster,
         recording->event++;
     recording->popped = cluster->popped;
     recording->seen++;
-    if (kinds_have(move_kinds, record->kind) &&
-        !is_offsets_partition(cluster->scenario, (uint32_t)record->index))
-        record_partition_change(recording, cluster, record);
     if (recording->count == recording->full) {
         link_causes_and_mark_arrows(recording);
         /* Drop only from the oldest three quarters of the events: an outage may just have begun in
@@ -340,7 +316,6 @@ void recording_finish(struct recording *recording, const struct record *evidence
 void recording_close(struct recording *recording)
 {
     free(recording->recorded_events);
-    free(recording->moves);
     free(recording->writes);
     map_close(&recording->sent);
 }

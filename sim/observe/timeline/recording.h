@@ -29,16 +29,6 @@ struct recorded_event {
     bool dropped;  /* marked for removal */
 };
 
-/* A change to a partition. Either the metadata names a new leader or ISR, or a broker began or
- * ceased to lead the partition. A metadata change is dated when the first node applies it. */
-struct partition_move {
-    uint64_t at_ns;
-    uint32_t partition;
-    uint16_t node; /* the broker, or 0 if there is no leader */
-    uint16_t isr;  /* bit mask of replica positions; only for RECORD_PARTITION_CHANGED */
-    uint8_t kind;  /* enum record_kind */
-};
-
 /* The last log entry that a "propose" action added to a node's log. */
 struct own_write {
     uint64_t at_ns, index, term;
@@ -65,8 +55,6 @@ struct recording {
     uint64_t popped, event;
     uint64_t whole_from_ns;   /* routine traffic before this time has been dropped */
     struct excerpts excerpts; /* periods whose routine traffic is kept anyway */
-    struct partition_move *moves;
-    size_t move_count, move_room;
     struct own_write *writes;
     size_t write_count, write_room;
     size_t input;    /* 1 + the index of the latest delivery or proposal, or 0 */

@@ -6,7 +6,6 @@
 
 #include "sim/base/file.h"
 #include "sim/base/html.h"
-#include "sim/base/str.h"
 
 /* Deletes the first `count` bytes of each occurrence of `words`. */
 static void cut_start_of_each(char *text, const char *words, size_t count)

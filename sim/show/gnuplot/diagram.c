@@ -6,7 +6,6 @@
 
 #include "sim/base/share.h"
 #include "sim/show/gnuplot/labels.h"
-#include "sim/show/results.h"
 
 /* Sizes in SVG pixels. The title, note, legend and marker labels go above the plot area (the
  * panel), where they cover no data. The y axis label goes there too, so that it need not be

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/base/html.h"
-#include "sim/base/paths.h"
 #include "sim/base/share.h"
 #include "sim/show/gnuplot/diagram.h"
 

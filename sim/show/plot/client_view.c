@@ -2,7 +2,6 @@
 
 #include <math.h>
 
-#include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/show/clients.h"
 #include "sim/show/gnuplot/diagram.h"

@@ -9,7 +9,6 @@
 #include "sim/show/plot/plot.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/system.h"
-#include "sim/show/terminal/page.h"
 
 /* Pixels of the PNG, from its top and its left. */
 enum {

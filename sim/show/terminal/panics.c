@@ -1,6 +1,5 @@
 /* Prints the PANICS section, which lists the nodes that panicked by themselves, rather than
  * being crashed by the scenario. */
-#include "sim/cluster/brokers/state.h"
 #include "sim/show/terminal/page.h"
 
 /* Reports that a node panicked because its disk lost committed log entries. */

@@ -1,4 +1,3 @@
-#include "sim/observe/measure/service.h"
 #include "sim/study/change/comparison.h"
 
 #include <math.h>

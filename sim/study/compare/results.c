@@ -1,7 +1,6 @@
 /* Prints the results of A (the original scenario) and B (the changed one) in one table. */
 #include <string.h>
 
-#include "sim/base/paths.h"
 #include "sim/base/share.h"
 #include "sim/show/clients.h"
 #include "sim/study/compare/cards.h"

@@ -1,5 +1,5 @@
-/* Counts leaders that were deposed while still running. `explain` and `tune` reject a shorter
- * timeout that deposes more of them under the scenario's own faults. */
+/* Counts leaders that were deposed while still running. `tune` rejects, and `explain` warns of, a
+ * shorter timeout that deposes more of them under the scenario's own faults. */
 #ifndef SIM_STUDY_SIDES_DEPOSED_H
 #define SIM_STUDY_SIDES_DEPOSED_H
 
@@ -18,8 +18,7 @@ struct deposals {
 };
 void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after);
 /* Returns true if the change deposes more leaders than chance explains. `tune` uses this test
- * because it compares many settings. `explain` is stricter: it rejects a shorter timeout that
- * deposes more leaders on even one seed. */
+ * because it compares many settings. */
 bool deposals_have_increased(const struct deposals *deposals);
 
 #endif

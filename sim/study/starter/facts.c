@@ -2,7 +2,6 @@
  * scenario, or else assumed. If a verdict may not rest on the assumption, the fact is unknown. */
 #include <inttypes.h>
 
-#include "sim/scenario/bind.h"
 #include "sim/show/grid.h"
 #include "sim/study/starter/client.h"
 #include "sim/study/starter/parts.h"

@@ -4,7 +4,6 @@
 
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
-#include "sim/scenario/standbys.h"
 #include "sim/study/starter/described.h"
 
 static struct spec_origin origin_of(const struct described_cluster *cluster)

@@ -1,5 +1,4 @@
 /* Works out the times of a cluster, and has the parts that the faults' timelines are made of. */
-#include "sim/scenario/bind.h"
 #include "sim/study/starter/parts.h"
 
 /* Returns the duration that the user's settings give for the elector option `key`, such as

@@ -1,7 +1,6 @@
 /* Plans the standard faults of a Raft cluster. */
 #include <inttypes.h>
 
-#include "sim/scenario/bind.h"
 #include "sim/study/starter/client.h"
 #include "sim/study/starter/parts.h"
 

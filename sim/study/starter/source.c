@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "sim/scenario/key_roles.h"
-#include "sim/scenario/read.h"
 #include "sim/scenario/settings.h"
 #include "sim/study/starter/described.h"
 

@@ -2,7 +2,6 @@
  * the starter's seeds. tests/drawn/starters_pass.py checks that the list is complete. */
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/measure/metric.h"
-#include "sim/scenario/bind.h"
 #include "sim/study/starter/parts.h"
 
 #define HASHICORP "hashicorp* nomad* rqlite consul* vault*"

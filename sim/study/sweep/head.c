@@ -2,7 +2,6 @@
 #include <inttypes.h>
 
 #include "sim/show/clients.h"
-#include "sim/show/terminal/page.h"
 #include "sim/stored/origin.h"
 #include "sim/study/sweep/example.h"
 #include "sim/study/sweep/page.h"

@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
-#include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
 #include "sim/study/sweep/page.h"

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/paths.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/notes.h"

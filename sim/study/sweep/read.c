@@ -50,7 +50,7 @@ enum { SEED_UNSEEN = 0, SEED_DIED = 2 };
 enum { BLOCK_SEEDS = 512 };
 
 struct seed_block {
-    uint64_t first; /* the seed of states[0] */
+    uint64_t first; /* the seed of states[0]; the first member, for compare_numbers */
     uint64_t *states;
 };
 
@@ -122,17 +122,11 @@ static enum join_end add_shard(struct joining *joining, const char *path, const 
     return JOIN_TWO_RUNS;
 }
 
-static int by_first_seed(const void *left, const void *right)
-{
-    const struct seed_block *a = left, *b = right;
-    return (a->first > b->first) - (a->first < b->first);
-}
-
 /* Reorders the blocks, so no run can be added afterwards. */
 static void find_missing(struct joining *joining, const struct seed_set *asked, struct sweep *sweep)
 {
     struct missing_search search = {asked, .missing = &sweep->missing};
-    stable_sort(joining->seen, joining->blocks.count, sizeof *joining->seen, by_first_seed);
+    stable_sort(joining->seen, joining->blocks.count, sizeof *joining->seen, compare_numbers);
     for (size_t i = 0; i < joining->blocks.count; i++)
         for (uint64_t at = 0; at < BLOCK_SEEDS; at++)
             if (joining->seen[i].states[at] != SEED_UNSEEN)

@@ -1,7 +1,6 @@
 /* The reasons, in words. */
 #include <string.h>
 
-#include "sim/base/quantity.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/show/amounts.h"

@@ -86,8 +86,7 @@ static void add_nodes_json(const struct page_source *source, cJSON *tree)
             KEY("broker", (bool)(scenario->elector && raft_set_has(&scenario->brokers, node))),
             KEY("voter", members_vote(&scenario->members, node)),
             KEY("timed", (bool)(plan->backend.election_due != NULL)),
-            KEY("lane", role_history_json(source, node)),
-            KEY("leads", led_partition_counts_json(source->recording, node)));
+            KEY("lane", role_history_json(source, node)));
         ADD_ITEM(nodes, item);
     }
 }
@@ -225,22 +224,17 @@ static const char *describe_others_down(const struct explain *explain, const str
     return IF(raft_set_count(&down), ", with %s down", names_text(explain, &down));
 }
 
-/* Returns a clause such as "n1 crashed", or "" for the startup election. */
+/* Returns a clause such as "n1 crashed". */
 static const char *describe_episode_cause(const struct explain *explain, uint32_t outage_index)
 {
-    if (!outage_index)
-        return "";
-    const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
+    const struct episode *outage = &explain->page.episodes[outage_index];
     const struct campaign *first =
-        first_campaign_of_term(explain, former->rival ? former->rival_term : former->term);
-    bool was_deposed =
-        explain->page.episodes[outage_index].cause == CAUSE_UNPLANNED && !former->leads && first;
-    return JOIN(": ",
-                str("%s%s", cause_text(explain, outage_index),
-                    describe_others_down(explain, &explain->page.episodes[outage_index])),
-                was_deposed ? translated(explain, "%s campaigned in term %" PRIu64,
-                                         name_of(explain, first->node), first->term)
-                            : "");
+        first_campaign_of_term(explain, explain->watch->lost_leaders[outage_index].deposing_term);
+    return str("%s%s%s", cause_text(explain, outage_index), describe_others_down(explain, outage),
+               outage->cause == CAUSE_UNPLANNED && first
+                   ? translated(explain, ": %s campaigned in term %" PRIu64,
+                                name_of(explain, first->node), first->term)
+                   : "");
 }
 
 /* Returns the JSON object with which the HTML page shows one outage. */
@@ -248,11 +242,12 @@ static cJSON *outage_to_json(const struct page_source *source, const struct outa
                              uint32_t outage_index)
 {
     const struct episode *outage = row->election;
-    return OBJECT(KEY("startup", row->cold_start), KEY("at", microseconds_json(outage->begin_ns)),
-                  KEY("end", microseconds_json(outage->end_ns)),
-                  KEY("cause", describe_episode_cause(source->explain, outage_index)),
-                  KEY("leader", outage->leader), KEY("parts", failover_phases_json(outage)),
-                  KEY("told", lines_to_json(timeline_of_outage(source->explain, outage_index))));
+    return OBJECT(
+        KEY("startup", row->cold_start), KEY("at", microseconds_json(outage->begin_ns)),
+        KEY("end", microseconds_json(outage->end_ns)),
+        KEY("cause", outage_index ? describe_episode_cause(source->explain, outage_index) : ""),
+        KEY("leader", outage->leader), KEY("parts", failover_phases_json(outage)),
+        KEY("told", lines_to_json(timeline_of_outage(source->explain, outage_index))));
 }
 
 /* Adds the array "outages" with the Raft and partition outages. If there are topics, also adds the

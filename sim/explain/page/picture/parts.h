@@ -23,9 +23,6 @@ cJSON *page_data_json(const struct page_source *source);
 /* Adds a "partitions" object to the page's JSON, and appends the partitions' outages to
  * `outages`. */
 void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages);
-/* Returns how many partitions the broker led over time, as a JSON list of [from, count]. Each count
- * applies until the next entry. */
-cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node);
 
 /* Adds "simulated", a sentence on what was simulated, and the list "checks". */
 void add_system_and_checks_json(const struct run *run, cJSON *tree);

@@ -4,8 +4,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "sim/base/file.h"
-#include "sim/base/stopwatch.h"
 #include "sim/base/terminal.h"
 #include "sim/explain/page/picture/parts.h"
 #include "sim/show/output_name.h"

@@ -18,6 +18,7 @@ struct states {
     struct raft_set *cut;         /* for each node, the nodes that its messages cannot reach */
     struct text troubled;         /* the latest description of unhealthy partitions, one per line */
     cJSON *cuts, *partitions, *log_terms;
+    cJSON **leads; /* [node]: a list of [from, number of partitions that it leads] */
     /* A copy of recording->whole_from_ns from the last call of merge_routine_states. Before that
      * time, the recording has discarded most heartbeats and data messages. */
     uint64_t whole_from_ns;
@@ -140,6 +141,19 @@ static void store_cut_links_if_changed(struct states *states, const struct clust
     ADD_ITEM(states->cuts, item);
 }
 
+/* Of several changes at one instant, only the last is kept. */
+static void store_led_count_if_changed(cJSON *list, const struct cluster_state *cluster,
+                                       uint32_t id)
+{
+    uint32_t count = count_partitions_led(cluster, id);
+    cJSON *last = list->child ? list->child->prev : NULL;
+    if (count == (last ? last->child->next->valuedouble : 0))
+        return;
+    if (last && last->child->valuedouble == (double)ns_to_us_rounded_up(cluster->now_ns))
+        cJSON_Delete(cJSON_DetachItemViaPointer(list, last));
+    ADD_ITEM(list, LIST(microseconds_json(cluster->now_ns), cJSON_CreateNumber(count)));
+}
+
 /* Appends [at, text] if the description of the unhealthy partitions has changed. */
 static void store_partition_health_if_changed(struct states *states,
                                               const struct cluster_state *cluster)
@@ -163,16 +177,18 @@ static void flag_link_or_partition_change(void *state, const struct cluster_stat
     states->partitions_changed |= cluster->brokers && record->kind != RECORD_LINKS;
 }
 
-/* Starts collecting the state of nodes, links and partitions for the HTML page. */
 struct states *states_open(const struct recording *recording, const struct cluster_state *cluster)
 {
     struct states *states = allocate(1, sizeof *states);
     *states = (struct states){.recording = recording,
                               .latest = allocate(cluster->node_count + 1, sizeof *states->latest),
                               .cut = allocate(cluster->node_count + 1, sizeof *states->cut),
+                              .leads = (cJSON **)allocate(cluster->node_count + 1, sizeof(cJSON *)),
                               .cuts = cJSON_CreateArray(),
                               .log_terms = cJSON_CreateArray(),
                               .partitions = cJSON_CreateArray()};
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        states->leads[id] = cJSON_CreateArray();
     cluster_subscribe(
         cluster,
         KINDS(RECORD_LINKS, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED,
@@ -189,6 +205,8 @@ void states_update(struct states *states, const struct cluster_state *cluster)
         store_node_state_if_changed(states, cluster, id);
         if (states->links_changed)
             store_cut_links_if_changed(states, cluster, id);
+        if (states->partitions_changed)
+            store_led_count_if_changed(states->leads[id], cluster, id);
     }
     if (states->partitions_changed)
         store_partition_health_if_changed(states, cluster);
@@ -197,8 +215,6 @@ void states_update(struct states *states, const struct cluster_state *cluster)
         merge_routine_states(states, cluster->node_count);
 }
 
-/* Hands the collected states to the page. The page then points into `states`, so free `states`
- * last. */
 void attach_states_to_page(struct states *states, struct picture_page *page)
 {
     merge_routine_states(states, states->recording->run->cluster->node_count);
@@ -209,6 +225,9 @@ void attach_states_to_page(struct states *states, struct picture_page *page)
     cJSON_AddItemReferenceToObject(page->facts, "troubled", states->partitions);
     cJSON_AddItemReferenceToObject(page->facts, "logTerms", states->log_terms);
     cJSON_AddNumberToObject(page->facts, "logTail", LOG_TAIL);
+    uint32_t id = 0;
+    for (cJSON *node = cJSON_GetObjectItem(page->facts, "nodes")->child; node; node = node->next)
+        cJSON_AddItemToObject(node, "leads", states->leads[++id]);
     cJSON *roles = cJSON_AddArrayToObject(page->facts, "roles");
     for (enum raft_role role = RAFT_FOLLOWER; role <= RAFT_LEADER; role++)
         cJSON_AddItemToArray(roles, cJSON_CreateString(raft_role_name(role)));
@@ -223,5 +242,6 @@ void states_free(struct states *states)
     free(states->items);
     free(states->latest);
     free(states->cut);
+    free((void *)states->leads);
     free(states);
 }
