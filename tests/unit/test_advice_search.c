@@ -237,7 +237,7 @@ TEST_EACH(recovery_steps_name_the_servers_that_must_return, 0, countof(recoverie
 {
     struct advised *it = advised_run(recoveries[_i].scenario);
     const struct recovery_steps steps = list_recovery_steps(&it->explain);
-    struct strs parts = STRS(recovery_title(&it->explain));
+    struct strs parts = STRS(steps.title);
     for (uint32_t i = 0; i < steps.count; i++)
         strs_add(&parts, str("[%s] %s", steps.steps[i].what, steps.steps[i].text));
     assert_says(recoveries[_i].claim, strs_join(parts, " "), recoveries[_i].says);
