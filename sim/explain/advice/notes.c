@@ -1,6 +1,4 @@
 /* Finds what a change costs or leaves undone, and says so in notes on its row. */
-#include <string.h>
-
 #include "sim/explain/advice/advice.h"
 #include "sim/show/objectives.h"
 #include "sim/study/change/harms.h"
@@ -89,7 +87,8 @@ static const char *share_text(const struct occurrence *seen)
     return IF(seen->after < seen->runs, " in %u of %u runs", seen->after, seen->runs);
 }
 
-/* Notes the most serious harm that the change adds, and the most serious one that remains. */
+/* Notes the most serious harm that the change adds, and the most serious one that remains. Lost
+ * data is always noted, because a median hides it. */
 static void note_harms(const struct advice *advice, struct row *row)
 {
     const struct goal *goal = &advice->trials.goal;
@@ -104,13 +103,14 @@ static void note_harms(const struct advice *advice, struct row *row)
         const char *harm = str("%s%s", harm_name(id), share_text(&seen));
         bool is_subject = id == goal->harm && !goal->measure.check;
         if (is_added(&seen, id)) {
-            if (!adds)
+            if (!adds || id == HARM_data_lost)
                 add_note(row, harms_have(HARMS_OF_DATA, id) ? NOTE_RISK : NOTE_ADDS,
                          str("New harm: %s.", harm));
             adds = true;
-        } else if (!leaves && (is_subject ? seen.after : is_usual(&seen))) {
+        } else if (id == HARM_data_lost ? seen.after
+                                        : !leaves && (is_subject ? seen.after : is_usual(&seen))) {
             add_note(row, NOTE_REMAINS, str("Harm left: %s.", harm));
-            leaves = true;
+            leaves |= is_usual(&seen) || is_subject;
         }
     }
 }
@@ -260,9 +260,6 @@ void note_other_seeds(const struct advice *advice, struct row *row)
     const struct occurrence *seen = lost.after ? &lost : &unsafe;
     const char *harm =
         str("%s%s", harm_name(lost.after ? HARM_data_lost : HARM_safety), share_text(seen));
-    for (size_t i = 0; i < row->note_count; i++)
-        if (strstr(row->notes[i].text, harm))
-            return;
     if (seen->after && seen->after < seen->runs)
         add_note(row, runs == advice->before ? NOTE_RISK : NOTE_REMAINS,
                  str("%s.", str_capital(harm)));
