@@ -113,7 +113,10 @@ static struct action_note note_on(const struct run *run, uint32_t index)
     const struct deed *deed = &run->cluster->deeds[outcomes->items[index].first - 1];
     const struct deed *left = find_fault_left_behind(run->cluster, deed);
     enum item_effect effect = judge_item_effect(outcomes, run->cluster, index);
-    const char *action = entry->action->name, *path = entry_path(entry);
+    const char *path = entry_path(entry);
+    const char *action = entry->chaos
+                             ? str("random %s", entry->action->name)
+                             : str("%s at %s", entry->action->name, str_span(deed->began_ns));
     const char *remedy = IF(left, " %s", advice(run->cluster, deed, left));
     if (effect == ITEM_NOT_TESTED && chose_same_follower(run->cluster, deed))
         return (struct action_note){
@@ -122,12 +125,11 @@ static struct action_note note_on(const struct run *run, uint32_t index)
                                  path, node_name(run->cluster, raft_set_next(&deed->hit, 0)))};
     if (effect == ITEM_NEEDS_NOTE)
         return (struct action_note){"changed-nothing",
-                                    str("The %s in %s changed nothing%s, because %s.%s", action,
-                                        path, IF(entry->chaos, " in this run"),
+                                    str("The %s changed nothing%s, because %s.%s", action,
+                                        IF(entry->chaos, " in this run"),
                                         no_effect_info(deed->no_effect)->words, remedy)};
-    return (struct action_note){
-        "fault-left-in-place",
-        IF(left, "The %s in %s left a fault in place.%s", action, path, remedy)};
+    return (struct action_note){"fault-left-in-place",
+                                IF(left, "The %s left a fault in place.%s", action, remedy)};
 }
 
 void action_notes_print(const struct run *run, struct doc *doc)

@@ -150,10 +150,17 @@ static const char *aim_text(const struct scenario *scenario, const struct item *
 
 static const char *trigger_text(const struct scenario *scenario, const struct item *item)
 {
+    static const char *const nouns[RECORD_KINDS] = {[RECORD_BECAME_LEADER] = "election",
+                                                    [RECORD_SERVING] = "takeover",
+                                                    [RECORD_CRASHED] = "crash",
+                                                    [RECORD_PARTITION_LED] = "partition takeover",
+                                                    [RECORD_MEMBERS] = "membership update"};
     const struct condition *when = &item->when;
+    const char *noun =
+        nouns[when->kind] ? nouns[when->kind] : str("\"%s\" event", record_info(when->kind)->name);
     return JOIN(" ", distribution_high(&item->after) ? distribution_brief(&item->after) : "",
-                str("after \"%s\"", record_info(when->kind)->name),
-                IF(when->count > 1, "number %u", when->count),
+                when->count > 1 ? str("after %s number %u", noun, when->count)
+                                : str("after the first %s", noun),
                 IF(when->node, "of %s", scenario->nodes[when->node].name));
 }
 

@@ -58,6 +58,7 @@ struct symptom_query {
     uint32_t partition; /* 1 + the only partition to consider, or 0 */
     enum marking marking;
     bool only_open;
+    bool skips_first;            /* the first term is not churn */
     const struct window *window; /* NULL for the whole run */
     struct value value;          /* what a check measured */
     struct run_part part;        /* where that value comes from */
@@ -99,6 +100,10 @@ static struct focus focus_on_symptoms(const struct run *run, struct symptom_quer
         const struct symptom *one = &all.items[i];
         if (!is_selected(&query, one))
             continue;
+        if (query.skips_first) {
+            query.skips_first = false;
+            continue;
+        }
         if (!best.words || outranks(&query, one, &best))
             best = *one;
         total.from_ns = min_u64(total.from_ns, one->from_ns);
@@ -136,7 +141,8 @@ static struct symptom_query symptoms_behind(enum harm_id id, const struct harm_s
         return (struct symptom_query){.kinds = SYMPTOMS_OF(ELECTION),
                                       .partition = 1 + sign->subject - CHURN_OF_PARTITION,
                                       .marking = MARK_ALL};
-    return (struct symptom_query){.kinds = kinds[id], .marking = MARK_ALL};
+    return (struct symptom_query){
+        .kinds = kinds[id], .marking = MARK_ALL, .skips_first = id == HARM_term_churn};
 }
 
 static struct focus focus_on_harm(const struct run *run, enum harm_id id)

@@ -383,6 +383,14 @@ struct result_time results_longest_failover(const struct results *results)
     return longest;
 }
 
+bool results_kept_leaders(const struct results *results)
+{
+    const struct result_time longest = results_longest_failover(results);
+    return longest.known && !longest.at_least &&
+           results->resumed == failover_count(&results->raft) &&
+           !results->partitions.elections.total;
+}
+
 const struct leader_results *results_leaders_of(const struct results *results,
                                                 const struct result_cause *cause)
 {
@@ -490,8 +498,10 @@ static const char *churn_caption(const struct results *results)
 
 static const char *failover_caption(const struct results *results)
 {
-    return results_main_failover(results) ? per_run_caption(&results->run_failover)
-                                          : why_no_failover(results);
+    if (results_main_failover(results))
+        return per_run_caption(&results->run_failover);
+    return results->raft.elections.total ? "no leader was lost after it began to serve"
+                                         : why_no_failover(results);
 }
 
 const char *results_caption(const struct results *results, enum result_kind kind)
@@ -518,8 +528,9 @@ static struct box failover_of_run(const struct results *results)
     bool is_planned = raft->cause_count == 1 && raft->failover->planned && !partitions->cause_count;
     return longest_of(failover_count(raft) + failover_count(partitions),
                       results_longest_failover(results),
-                      is_planned ? "a planned handover; no leader failed"
-                                 : "from losing a leader until one works");
+                      results_kept_leaders(results) ? "until the same leader works again"
+                      : is_planned                  ? "a planned handover; no leader failed"
+                                                    : "from losing a leader until one works");
 }
 
 /* An election also fails to converge if its winner works, but some node does not follow it. That is

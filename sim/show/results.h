@@ -131,6 +131,8 @@ const char *result_share_text(struct value share);
 const struct result_cause *results_main_failover(const struct results *results);
 /* Returns the longest outage of any leader; a lower bound counts as longer than any time. */
 struct result_time results_longest_failover(const struct results *results);
+/* Returns true if there were outages, and each ended without an election. */
+bool results_kept_leaders(const struct results *results);
 
 /* Returns the kind of leader that `cause` belongs to. For NULL, that is the Raft leader, unless
  * partitions never got their first leaders. */

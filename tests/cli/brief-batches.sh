@@ -46,5 +46,5 @@ for command in sweep merge; do
 done
 
 expect "compare -v" 0 ./raftsim compare a.json --runs 30 --set election-timeout=2000 -v --color always
-tells "  has the details" "Mean change by phase" "unplanned elections/day"
+tells "  has the details" "pairs, by" "significant at 99 % confidence"
 holds "  and a red verdict" said $'^\e\\[1;31mWORSE'

@@ -37,7 +37,7 @@ def mismatched_subject(facts: Json) -> Iterator[str]:
     subject, focus = facts["subject"], facts.get("focus")
     if focus and (subject["end"] < focus["at"] or focus["end"] < subject["at"]):
         yield f"the text is about {subject}, but {focus} is marked"
-    longest = re.match(r"the longest failover took ([\d.]+) (m?s)\b", facts["judged"])
+    longest = re.match(r"the longest (?:failover|outage) took ([\d.]+) (m?s)\b", facts["judged"])
     if longest and not math.isclose(subject["end"] - subject["at"], float(longest[1]) * UNITS_US[longest[2]], rel_tol=0.01):
         yield f"{subject} is not the failover in: {facts['judged']}"
 

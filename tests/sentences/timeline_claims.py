@@ -16,7 +16,7 @@ def lengths(ctx):
 
 # ---- the verdict ----
 
-@checks_sentence("^the longest failover took (?:at least )?{d}$")
+@checks_sentence("^the longest (?:failover|outage) took (?:at least )?{d}$")
 def longest_failover_matches(ctx, took):
     return took.contains(max(lengths(ctx)))
 

@@ -792,7 +792,7 @@ def offsets_unavailable(ctx, wait):
     return any(until - since >= wait.low for _, since, until in ctx.trace.outages("coordinator"))
 
 
-@checks("the longest failover took <d>")
+@checks("the longest (?:failover|outage) took <d>")
 def longest_failover(ctx, wait):
     rows = [one for one in ctx.trace.result["outages"]
             if one["subject"] in ("leader", "partition") and one["end_ms"] and one["start_ms"]]

@@ -214,7 +214,7 @@ static const char *rate_text(const struct comparison *c, int row)
     static const char *const words[RATES] = {
         [RATE_TERMS] = "an election takes more than one term",
         [RATE_RISING] = "terms keep rising",
-        [RATE_DISRUPTED] = "a working leader is replaced",
+        [RATE_DISRUPTED] = "a healthy leader is deposed",
         [RATE_BROKEN] = "B violates a safety rule",
         [RATE_UNENDED] = "no leader is elected",
         [RATE_SPURIOUS] = "a working partition leader is replaced",

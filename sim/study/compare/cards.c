@@ -206,6 +206,8 @@ void add_result_cards(const struct subject *subject, const struct web_tile *quot
     if (have_same_figures(&cards[RESULT_CONVERGENCE], &cards[RESULT_FAILOVER], count)) {
         cards[RESULT_CONVERGENCE].title = NULL;
         cards[RESULT_FAILOVER].title = "Failover and convergence";
+    } else if (results_kept_leaders(a) && results_kept_leaders(b)) {
+        cards[RESULT_FAILOVER].title = "Outage under the same leader";
     }
     doc_print(doc, "<div class=\"tiles\">\n");
     struct web_tile first = subject_card(subject, sides, count);

@@ -186,7 +186,7 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
     add_failover_rows(&table, true);
     add_failover_rows(&table, false);
     if (*table.name)
-        add_row(&table, "no leader was lost", "none", "none");
+        add_row(&table, "no serving leader lost", "none", "none");
     add_client_rows(&table);
     doc_grid(doc, &table.grid);
 }

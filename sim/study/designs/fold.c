@@ -35,7 +35,7 @@ static bool is_like_a_crash(const struct design_comparison *all, const struct de
     return true;
 }
 
-static bool is_always_down(const struct design_comparison *all, const struct design_row *row)
+bool is_always_down(const struct design_comparison *all, const struct design_row *row)
 {
     for (size_t i = 0; i < all->count; i++)
         if (row->cells[i].state != CELL_DOWN || row->cells[i].bad_runs < row->cells[i].runs)

@@ -52,10 +52,10 @@ const char *designs_describe_coverage(const struct design_comparison *all)
 }
 
 /* The folded rows come first, so that the usual table numbers its marks from the top. */
-static struct strs list_reasons(const struct design_comparison *all)
+static struct strs list_reasons(const struct design_comparison *all, bool only_folded)
 {
     struct strs reasons = {0};
-    for (size_t at = 0; at < all->folded_count + all->row_count; at++) {
+    for (size_t at = 0; at < all->folded_count + (only_folded ? 0 : all->row_count); at++) {
         const struct design_row *row =
             at < all->folded_count ? &all->folded[at] : &all->rows[at - all->folded_count];
         for (const struct design_cell *cell = row->cells; cell < row->cells + all->count; cell++)
@@ -66,7 +66,7 @@ static struct strs list_reasons(const struct design_comparison *all)
 
 const char *gap_mark(const struct design_comparison *all, const char *note)
 {
-    const struct strs reasons = list_reasons(all);
+    const struct strs reasons = list_reasons(all, false);
     for (size_t i = 0; reasons.count > 1 && i < reasons.count; i++)
         if (strcmp(reasons.items[i], note) == 0)
             return str("? [%zu]", i + 1);
@@ -75,7 +75,8 @@ const char *gap_mark(const struct design_comparison *all, const char *note)
 
 void print_gaps(const struct design_comparison *all, struct doc *doc)
 {
-    const struct strs reasons = list_reasons(all);
+    const struct strs reasons = list_reasons(all, false);
+    size_t marked = list_reasons(all, true).count;
     for (size_t i = 0; i < reasons.count; i++) {
         struct strs titles = {0};
         for (const struct design_row *row = all->rows; row < rows_end(all); row++)
@@ -83,7 +84,7 @@ void print_gaps(const struct design_comparison *all, struct doc *doc)
                  cell++)
                 if (cell->state == CELL_UNKNOWN && strcmp(cell->note, reasons.items[i]) == 0)
                     strs_add_once(&titles, str("\"%s\"", row->title));
-        DOC_SAY(doc, str("%s %s This applies to %s.", gap_mark(all, reasons.items[i]),
-                         reasons.items[i], strs_and(titles)));
+        DOC_SAY(doc, JOIN(" ", doc->verbose || i < marked ? gap_mark(all, reasons.items[i]) : "",
+                          reasons.items[i], str("This applies to %s.", strs_and(titles))));
     }
 }

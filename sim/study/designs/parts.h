@@ -56,6 +56,8 @@ enum objective_state cell_objective_state(const struct design_cell *cell);
 /* ---- fold.c ---- */
 
 void fold_design_rows(struct design_comparison *all);
+/* Returns true if the fault stops the writes of every design in every run. */
+bool is_always_down(const struct design_comparison *all, const struct design_row *row);
 bool is_worse_cell(const struct design_cell *one, const struct design_cell *other);
 /* Returns the fault of a single leader or broker, or NULL if it was not run. */
 const struct design_row *crash_row(const struct design_comparison *all);

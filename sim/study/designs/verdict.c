@@ -437,6 +437,18 @@ static const char *describe_base(const struct ranking *ranking)
                                   : str("%s %s.", name_smallest(names, is_alone, "survive"), goal));
 }
 
+/* The faults that exceed any design's redundancy have a note below the table instead. */
+static const char *describe_shared_outages(const struct design_comparison *all)
+{
+    enum { FAULTS_MAX = 3 };
+    struct strs faults = {0};
+    for (const struct design_row *row = all->rows; row < rows_end(all); row++)
+        if (row->kind == FAULT_STANDARD && !row->exceeds_redundancy && is_always_down(all, row))
+            strs_add(&faults, name_fault(all, row));
+    return IF(faults.count && all->count > 1, "No design survives %s.",
+              strs_or(strs_first(faults, FAULTS_MAX)));
+}
+
 /* Returns the design of at most this size that survives all that this one does, and as little else
  * as possible. Returns the design itself if there is none. */
 static size_t find_cheaper_equal(const struct ranking *ranking, size_t design)
@@ -656,6 +668,7 @@ void judge_designs(struct design_comparison *all)
     strs_add(&all->verdict, describe_base(&ranking));
     for (size_t i = 0; i < all->count; i++)
         strs_add(&all->verdict, describe_data_loss(all, ranking.order[i]));
+    strs_add(&all->verdict, ranking.goal == GOAL_NONE ? "" : describe_shared_outages(all));
     strs_add(&all->verdict, describe_one_site_writes(&ranking));
     /* The first sentence is the headline, so this caveat waits until there is one. */
     const char *caveat = IF(ranking.goal != GOAL_CHOSEN && leaves_out_faults(all),

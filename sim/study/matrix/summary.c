@@ -414,13 +414,21 @@ uint32_t matrix_best_row(const struct matrix *matrix)
     return matrix->extremes.best ? most_extreme_row(matrix, matrix->extremes.best, false) : 0;
 }
 
+bool matrix_harms_favour_worst(const struct matrix *matrix)
+{
+    return matrix->extremes.best && matrix->extremes.worst &&
+           row_sweep(matrix, first_row_in_set(matrix->extremes.worst))->harmed <
+               row_sweep(matrix, matrix_best_row(matrix))->harmed;
+}
+
 /* Returns a sentence such as "Best: 5 nodes.", and mentions if those combinations have a harm. */
 static const char *best_rows_sentence(const struct matrix *matrix, uint64_t rows,
                                       const char *opening)
 {
     const char *values = describe_rows(matrix, rows, "");
     return IF(*values, "%s: %s%s.", opening, values,
-              IF(rows & matrix->harmed, ", although harm occurs there too"));
+              IF(rows & matrix->harmed, ", judged by %s, although harm occurs there too",
+                 str_lower_initial(matrix->main_metric->title)));
 }
 
 static const char *warn_of_short_timeouts(const struct matrix *matrix, uint64_t rows)
@@ -533,7 +541,8 @@ const char *matrix_summary(const struct matrix *matrix)
 {
     if (!matrix->metric_count)
         return "";
-    const char *worst = describe_rows(matrix, matrix->extremes.worst, "");
+    const char *worst =
+        describe_rows(matrix, matrix_harms_favour_worst(matrix) ? 0 : matrix->extremes.worst, "");
     return SENTENCES(
         describe_undecided_rows(matrix),
         IF(matrix->has_named && !matrix->metrics[0].named,

@@ -150,6 +150,12 @@ static const char *pass_reason(const struct sweep *sweep, const struct objective
         reason = str("no check failed in %s", runs);
     else
         reason = str("%sno harm was found in %s", IF(has_checks, "every check passed, and "), runs);
+    const double notable_share = 0.05;
+    double leaderless = sweep->results.topics ? 0 : sweep->results.leaderless_share.number;
+    if (!objective && leaderless >= notable_share)
+        reason =
+            str("%s; each outage was short enough to pass, but there was no leader %s of the time",
+                reason, result_share_text(sweep->results.leaderless_share));
     return str("%s%s%s", reason, IF(accepts, "; accepted rules may have been violated"),
                unjudged_objective_text(&sweep->objectives));
 }

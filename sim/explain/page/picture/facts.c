@@ -191,7 +191,7 @@ void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns)
 static cJSON *failover_phases_json(const struct episode *outage)
 {
     static const char *const words[PHASE_COUNT] = {
-        [PHASE_NO_QUORUM] = "without a connected majority",
+        [PHASE_NO_QUORUM] = "until a majority can vote",
         [PHASE_DETECT] = "until a node campaigns",
         [PHASE_PREVOTE] = "pre-votes",
         [PHASE_VOTE] = "voting",
@@ -415,6 +415,9 @@ static void add_verdict_and_timeline(const struct page_source *source, cJSON *tr
     const struct run *run = source->report->run;
     struct head head = run_head(source->report);
     head.ran += strlen(run->scenario->name) + strlen(": "); /* the name is the page's heading */
+    const char *simulated = str_span(run->simulated_ns);
+    if (strcmp(simulated, str_span(run->duration_ns)) != 0)
+        head.ran = str("%s, extended to %s to see how it ends", head.ran, simulated);
     findings_add_caveat(&head.findings, unfired_actions_text(run));
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", scenario_subject(run->scenario, "", DOC_HTML)),
@@ -460,6 +463,7 @@ cJSON *page_data_json(const struct page_source *source)
     const struct results results = results_of_run(source->report->run);
     results_add_boxes_json(&results, tree);
     add_wait_box_json(&results, tree);
+    ADD_KEYS(tree, KEY_IF(results_kept_leaders(&results), "keptLeaders", (bool)true));
     add_system_and_checks_json(source->report->run, tree);
     add_broken_rule(source, tree);
     picture_add_names(tree);

@@ -191,7 +191,7 @@ function drawFaults(scene) {
     past[fault.row] = to;
     const colour = fault.harmless ? 'good' : 'no';
     free[fault.row] = drawLabelledBar(scene, fault.words, [from, y, to, y + ROW - 2], [free[fault.row] ?? size.left, fault.room],
-      {bar: 'shade', thin: colour, edge: fault.at >= scene.from && colour, words: colour});
+      {bar: 'shade', edge: fault.at >= scene.from && colour, words: colour});
     scene.hits.push({box: [from, y, Math.max(to, from + 30), y + ROW - 2], say: fault.words});
   }
 }
@@ -250,7 +250,7 @@ function drawSymptomRow(scene, {shapes}, y) {
     scene.g.font = PLAIN;
     const label = labelWidth(scene.g, words) > next - free ? /waited ([\d.]+ \w+)/.exec(words)?.[1] ?? words : words;
     free = drawLabelledBar(scene, label, [from, y, to, y + ROW - 1], [free, next],
-      {bar: 'precandidate', thin: 'candidate', edge: at >= scene.from && 'bad', words: 'ink'});
+      {bar: 'precandidate', edge: at >= scene.from && 'bad', words: 'ink'});
     scene.hits.push({box: [from - 2, y, to + 5, y + ROW], say: `${formatClock(at)}: ${words}`});
   }
 }

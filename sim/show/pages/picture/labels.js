@@ -24,7 +24,7 @@ const labelWidth = (g, words) => Math.ceil(widthOf(g, words)) + 2 * PADDING;
 /* Breaks the text between words into lines of at most `width` pixels. */
 function wrapText(g, text, width) {
   const lines = [];
-  for (const word of text.split(' '))
+  for (const word of text.split(/ (?!m?s\b|%)/)) // A unit stays with its number.
     if (lines.length && widthOf(g, `${lines.at(-1)} ${word}`) <= width) lines[lines.length - 1] += ` ${word}`;
     else lines.push(word);
   return lines;
@@ -139,20 +139,15 @@ function placeLabel(scene, {texts, x, ys, colour, font = PLAIN, align = 'left', 
 const addLabel = (scene, label, turn) => labelLater(scene, () => placeLabel(scene, label), turn);
 
 /* Paints a bar of a row above the lanes, with an edge at its start if `colours.edge` is set. Its label stays within
- * `room`: inside the bar, else after it, else before it, else above the bar, which is then thin. Returns the right end of
- * bar and label. */
+ * `room`: inside the bar, else after it, else before it. Returns the right end of the bar and its label. */
 function drawLabelledBar(scene, words, [from, y, to, bottom], room, colours) {
   scene.g.font = PLAIN;
   const EDGE = 3, THIN = 3, width = labelWidth(scene.g, words) + 2, end = Math.max(to, from + EDGE);
   const inside = from + EDGE + width <= Math.min(to, room[1]), after = end + width <= room[1], before = from - width >= room[0];
-  // Above a mere tick, the label would seem to belong to the next bar.
-  const above = !inside && !after && !before && room[0] + width <= room[1] && to - from >= 20;
-  const top = above ? bottom - THIN + 1 : y, height = above ? THIN : bottom - y;
-  const bar = fillBox(scene, above ? colours.thin : colours.bar, [from, top, to - from, height]);
-  if (colours.edge) fillBox(scene, colours.edge, [from, top, EDGE, height]);
-  const x = inside ? from + EDGE : after ? end : before ? from - width : Math.min(from, room[1] - width);
-  if (!inside && !after && !before && !above) return end;
-  const baseline = above ? top - DESCENT : (y + bottom + ASCENT - DESCENT) / 2;
-  addLabel(scene, {texts: [words], x: x + 1, ys: [baseline], reach: 2, on: inside ? bar : PAPER, colour: colours.words});
+  const bar = fillBox(scene, colours.bar, [from, y, to - from, bottom - y]);
+  if (colours.edge) fillBox(scene, colours.edge, [from, y, EDGE, bottom - y]);
+  if (!inside && !after && !before) return end;
+  const x = inside ? from + EDGE : after ? end : from - width;
+  addLabel(scene, {texts: [words], x: x + 1, ys: [(y + bottom + ASCENT - DESCENT) / 2], reach: 2, on: inside ? bar : PAPER, colour: colours.words});
   return Math.max(end, x + width);
 }

@@ -477,9 +477,9 @@ function handleClick(scene, hit, x) {
   return seek(scene, xToTime(scene, Math.max(x, scene.size.left)));
 }
 
-function makeResultTile({what, value, caption}) {
+function makeResultTile({what, value, caption}, {keptLeaders}) {
   const tile = element('li');
-  tile.append(element('b', what), element('strong', value), element('span', caption));
+  tile.append(element('b', keptLeaders && what === 'Failover' ? 'Outage' : what), element('strong', value), element('span', caption));
   return tile;
 }
 
@@ -522,7 +522,7 @@ function showVerdictAndResults({facts}) {
   fillExplanationList($('head'), facts.head ?? []);
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
   if (facts.faults.length && facts.faults.every(({harmless}) => harmless)) $('head').querySelector('.faults')?.replaceChildren('actions');
-  $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(makeResultTile));
+  $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(result => makeResultTile(result, facts)));
   $('findings').textContent = withoutLineNumbers(facts.findings).replaceAll('`', '');
   $('findings').hidden = !facts.findings;
   $('settings').textContent = facts.settings;
