@@ -1,11 +1,12 @@
 # Tests that the statements on one page agree with each other.
 . tests/cli/lib/claims.sh
 
-# Runs a scenario, and leaves the JSON of its page in out.
+# Plots a scenario, and leaves the JSON of its page in out.
 facts_of()
 {
-    "$program" run "$@" --out "$folder/run.html" >/dev/null 2>&1
-    python3 - "$folder/run.html" >"$folder/out" <<'END'
+    rm -rf "$folder/run"
+    "$program" plot "$@" --out "$folder/run" >/dev/null 2>&1
+    python3 - "$folder"/run/*.html >"$folder/out" <<'END'
 import base64, re, sys, zlib
 packed = re.search(r'id="data">(.*?)</script>', open(sys.argv[1]).read(), re.S)[1]
 print(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0].decode())
