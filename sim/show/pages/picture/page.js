@@ -68,8 +68,9 @@ function makeEventList(scene, story) {
 /* Fills an HTML list from `told`, an array of {what, text} as in the JSON of `raftsim explain`. */
 function fillExplanationList(list, told) {
   list.replaceChildren(...told.map(({what, text}) => {
-    const item = element('li');
-    item.append(element('b', what), element('span', withoutLineNumbers(text)));
+    const item = element('li'), words = element('span');
+    words.append(...withoutLineNumbers(text).split(/(\d m?s\b)/).map((part, i) => i % 2 ? element('data', part) : part));
+    item.append(element('b', what), words);
     return item;
   }));
 }
