@@ -94,6 +94,9 @@ DECISIONS(a_missing_leader_is_a_harm_beyond_an_ordinary_failover_or_the_budget, 
     "not-survived: the cluster did not survive the *: it had no working quorum for "
 #define NO_RECOVERY ", and was still down after * without the repair"
 #define STALLED(who, length) "not-survived: " who " was stalled for " length " by the *" NO_RECOVERY
+#define KEPT ", and was still down after * in a rerun that kept "
+#define STALLED_IN_RERUN(length, faults) \
+    "not-survived: the cluster was stalled for " length KEPT faults
 #define FOLLOWERS "'node': ['n2', 'n3']"
 #define HOLD_APPENDS(length) \
     THEN("5s", "hold", "'from': 'n1', 'kinds': ['append']" FOR(length)) \
@@ -103,7 +106,7 @@ static const struct decision survivals[] = {
     {"no quorum for just under 2 s", RAFT("15s") LED(OUTAGE("5s", "6.9s")), "harms: none"},
     {"for just over 2 s",
      RAFT("15s") LED(OUTAGE("5s", "7.1s")),
-     "harms: not-survived | " NO_QUORUM "2.1* s" NO_RECOVERY
+     "harms: not-survived | " NO_QUORUM "2.1* s" KEPT "the crash of all nodes *"
      " | not-survived/limit: 2 | not-survived/count: 1"},
     {"the election that follows does not count",
      RAFT("15s") LED(THEN("5s", "crash", ON("all") FOR("1.9s"))),
@@ -124,10 +127,10 @@ static const struct decision survivals[] = {
     {"heavy packet loss blocks the election",
      RAFT("20s")
      LED(THEN("5s", "crash", ON("n1")) THEN("5s", "loss", "'probability': 0.95" FOR("7s"))),
-     STALLED("the cluster", "*") " | long-outage/count: 1"},
+     STALLED_IN_RERUN("*", "the crash of n1 and the packet loss *") " | long-outage/count: 1"},
     {"a second fault blocks the election",
      RAFT("20s") LED(THEN("5s", "crash", ON("n1")) THEN("5.5s", "hold", "'from': 'n2'" FOR("7s"))),
-     STALLED("the cluster", "7.5 s")},
+     STALLED_IN_RERUN("7.5 s", "the crash of n1 and the stalled traffic *")},
     {"a stuck leader that nobody replaces",
      ETCD("20s") CLIENTS(WRITER) LED(HOLD_APPENDS("4s")),
      STALLED("the cluster", "4* s") ": n1 stayed leader although it was stuck"},
@@ -142,7 +145,7 @@ static const struct decision survivals[] = {
      STALLED("the cluster", "4* s") "* | outage.longest_ms: 3900..4400"},
     {"one that stays until it crashes",
      ETCD("20s") CLIENTS(WRITER) LED(HOLD_APPENDS("8s") THEN("9s", "crash", ON("n1"))),
-     STALLED("the cluster", "5.* s")},
+     STALLED_IN_RERUN("5.* s", "the stalled traffic * on, with no later faults")},
     {"a failover that a repair cut short has its length in the rerun",
      SLOW_RAFT("20s") LED(THEN("5s", "pause", ON("n1") FOR("3s") ", 'until_repaired': true")),
      "harms: none | outage.longest_ms: 4000..60000"},
