@@ -25,7 +25,7 @@ expect "the crash of a broker is explained" 0 "$program" explain -v kraft-broker
 holds "as an ordinary failover" judged PASS
 hurry=(--runs 3 --set 'expect={"partition.longest_outage_ms": "<= 6s"}')
 "$program" explain -v kraft-broker-crash "${hurry[@]}" >"$folder/out"
-holds "where that misses an expectation, a shorter session is advised" advised "broker.session.timeout.ms = 4500"
+holds "where that misses an expectation, a shorter session is advised" advised "broker.session.timeout.ms = 3000"
 expect "it is explained on invented delays" 0 "$program" explain -v kraft-broker-crash "${hurry[@]}" --set invented_delays=true
 holds "with a warning on that change" advised "elector.timeout=" "Risks needless elections"
 

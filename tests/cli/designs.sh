@@ -48,7 +48,7 @@ PYTHON
 }
 holds "a write takes the round trip to the leader, plus the leader's to its quorum" latency_follows_round_trips
 expect "a cell's command explains its run" 0 sh -c "$(jq -r '.rows[] | select(.name == "site:us").cells[2].command' "$folder/four.json")"
-tells "  which lost its quorum" "A quorum needs 2 of the voters"
+tells "  which lost its quorum" "A quorum needs 2 of 3 voters"
 
 if beyond_sample; then
     expect "four designs are compared under every fault" 0 four_layouts --runs 2

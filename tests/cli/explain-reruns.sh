@@ -67,6 +67,12 @@ holds "a procedure that also moves the controller names no cause" eval 'advised 
 explain incidents/stopped-follower --runs 2
 holds "a cause that leaves the wait as it is says what it does end" advised "Without the shutdown" "Ends the harm, but does not cut the longest wait"
 
+explain incidents/two-slow-disks --runs 2
+holds "a slower request outside a backlog does not decide its cause" eval 'blamed "(line 8)" && ! blamed "(line 6)"'
+
+explain incidents/slow-and-lossy --runs 2 --format json
+holds "more voters that depose a slow leader say so" reruns_have 'any(change("Run 5 voters"); noted("extra change of leader"))'
+
 explain incidents/moved-leader --runs 2 --format json
 holds "fewer failed requests are no new harm" reruns_have 'any(change("Halve the election"); (.is_pair | not) and (noted("New harm") | not))'
 

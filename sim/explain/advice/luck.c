@@ -57,7 +57,7 @@ bool aim_faults_at_worst_node(struct advice *advice, const struct run *run, stru
             /* Unless it is aimed at a broker, a fault on a follower must not hit the leader. */
             uint64_t other_role =
                 aimed.scores->seen.on_leader & ~advice->before->scores->seen.on_leader;
-            if (aimed.scores->decided &&
+            if (aimed.scores->decided && !dodged_faults(row->fix.variant.scores, aimed.scores) &&
                 (raft_set_has(&scenario->brokers, old) || !(other_role & entry_bit(item))) &&
                 4 * amount_of(goal, worst.scores, FIGURE_MEASURE) <
                     3 * amount_of(goal, aimed.scores, FIGURE_MEASURE)) {
@@ -71,6 +71,6 @@ bool aim_faults_at_worst_node(struct advice *advice, const struct run *run, stru
         return false;
     row->fix.variant = worst;
     trials_run(&advice->trials, &row->fix.variant, advice->before->tried);
-    add_note(row, NOTE_FAULTS, str("Shown with the fault on %s, where it is worst.", name));
+    row->text = str("%s, with a fault moved to %s, where it is worst", row->text, name);
     return true;
 }

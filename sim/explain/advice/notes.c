@@ -219,6 +219,9 @@ static void note_side_effects(const struct advice *advice, struct row *row)
     /* A timer can seem to help only because it makes a slow broker lose its place in the ISR. */
     if (fix->traits & TIMERS && after->isr_drops > before->isr_drops)
         add_note(row, NOTE_RISK, "Risk: brokers leave the ISR more often.");
+    if (after->node_count > before->node_count && after->replaced > before->replaced &&
+        !is_unended(before, FIGURE_WAIT))
+        add_note(row, NOTE_FAULTS, "The gain may come from an extra change of leader.");
     if (dodged_faults(before, after))
         add_note(row, NOTE_FAULTS, "On this seed, a fault then finds no target.");
     else if (!faults_hit_alike(&advice->trials, advice->before, &fix->variant, 0))

@@ -97,8 +97,10 @@ static struct rerun_measure measure_of_harm(const struct run *run, enum part_kin
     if (harm == HARM_followers_behind && run_metric(run, "snapshots.catch_up_ms") > 0)
         return measure_of_metric("snapshots.catch_up_ms");
     struct rerun_measure measure = measure_of_metric(name);
+    /* A backlog's length is its slowest request, so a slower one is no part of it. */
+    double slack = harm == HARM_backlog ? 1.1 : 1.5;
     measure.is_masked = measure.is_time && sign->length_ns &&
-                        run_metric(run, name) > 1.5 * value_ms(sign->length_ns).number;
+                        run_metric(run, name) > slack * value_ms(sign->length_ns).number;
     return measure;
 }
 
