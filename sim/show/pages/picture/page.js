@@ -68,8 +68,9 @@ function makeEventList(scene, story) {
 /* Fills an HTML list from `told`, an array of {what, text} as in the JSON of `raftsim explain`. */
 function fillExplanationList(list, told) {
   list.replaceChildren(...told.map(({what, text}) => {
-    const item = element('li');
-    item.append(element('b', what), element('span', withoutLineNumbers(text)));
+    const item = element('li'), words = element('span');
+    words.append(...withoutLineNumbers(text).split(/(\d m?s\b)/).map((part, i) => i % 2 ? element('data', part) : part));
+    item.append(element('b', what), words);
     return item;
   }));
 }
@@ -477,9 +478,9 @@ function handleClick(scene, hit, x) {
   return seek(scene, xToTime(scene, Math.max(x, scene.size.left)));
 }
 
-function makeResultTile({what, value, caption}) {
+function makeResultTile({what, value, caption}, {keptLeaders}) {
   const tile = element('li');
-  tile.append(element('b', what), element('strong', value), element('span', caption));
+  tile.append(element('b', keptLeaders && what === 'Failover' ? 'Outage' : what), element('strong', value), element('span', caption));
   return tile;
 }
 
@@ -522,7 +523,7 @@ function showVerdictAndResults({facts}) {
   fillExplanationList($('head'), facts.head ?? []);
   for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
   if (facts.faults.length && facts.faults.every(({harmless}) => harmless)) $('head').querySelector('.faults')?.replaceChildren('actions');
-  $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(makeResultTile));
+  $('results').replaceChildren(...[...facts.results ?? [], !inPlayground && facts.wait].filter(Boolean).map(result => makeResultTile(result, facts)));
   $('findings').textContent = withoutLineNumbers(facts.findings).replaceAll('`', '');
   $('findings').hidden = !facts.findings;
   $('settings').textContent = facts.settings;
@@ -602,7 +603,7 @@ function findMarks({facts, records, kinds}) {
   const marked = ['campaign', 'voted', 'became_leader', 'crashed', 'started', 'paused', 'resumed',
     'serving', 'disconnected', 'action_begin', 'action_end'].map(name => kinds[name]);
   // A leader may seem to work when a fault ends, although the outage turns out to go on.
-  const isInOutage = time => facts.outages.some(({at, end, partitions, story}) => !partitions && !story && at < time && time < end);
+  const isInOutage = time => facts.outages.some(({at, end, partitions, story}) => !partitions && !story && at < time && time < (end ?? Infinity));
   for (let i = 0; i < records.count; i++) {
     if (records.kind[i] === kinds.serving && records.node[i] && isInOutage(records.at[i])) continue;
     if (marked.includes(records.kind[i]) || records.flags[i] & EVIDENCE) marks.push(i);
