@@ -27,7 +27,8 @@ struct heap {
 };
 
 struct heap_image {
-    size_t size, count; /* of the whole image, and of its places */
+    struct heap *origin; /* keeps all its blocks */
+    size_t size, count;  /* of the whole image, and of its places */
     struct place {
         void *memory;
         size_t size;
@@ -184,25 +185,43 @@ struct heap *heap_in_use(void)
 
 size_t heap_size(const struct heap *heap)
 {
-    return heap->size;
+    return heap->size + (heap->shared ? heap->shared->size : 0);
 }
 
 /* ---- images and branches ---- */
 
+/* Moves a branch's block to the original heap, because the image may outlive the branch. So a
+ * branch can be saved only once. */
+static void hand_over(struct block *block, struct heap *origin)
+{
+    const struct block moved = *block;
+    remove_block(block);
+    add_block(origin, moved.memory, moved.size);
+    origin->blocks->is_saved = true;
+    retire_block(origin->blocks);
+}
+
 struct heap_image *heap_save(struct heap *heap)
 {
-    size_t size = sizeof(struct heap_image) + heap->count * sizeof(struct place) + heap->size;
+    const struct heap_image *shared = heap->shared;
+    size_t size =
+        (shared ? shared->size : sizeof *shared) + heap->count * sizeof(struct place) + heap->size;
     struct heap_image *image = checked(malloc(size));
-    *image = (struct heap_image){size, heap->count};
-    struct place *place = image->places;
-    unsigned char *contents = (unsigned char *)&image->places[image->count];
-    for (struct block *block = heap->blocks; block; block = block->next) {
-        if (block->is_retired)
-            continue;
+    *image = (struct heap_image){shared ? shared->origin : heap, size, .count = 0};
+    for (; shared && image->count < shared->count; image->count++)
+        image->places[image->count] = shared->places[image->count];
+    for (struct block *block = heap->blocks, *next; block; block = next) {
+        next = block->next;
+        if (!block->is_retired)
+            image->places[image->count++] = (struct place){block->memory, block->size};
         block->is_saved = true;
-        *place++ = (struct place){block->memory, block->size};
-        memcpy(contents, block->memory, block->size);
-        contents += block->size;
+        if (shared)
+            hand_over(block, image->origin);
+    }
+    unsigned char *contents = (unsigned char *)&image->places[image->count];
+    for (const struct place *place = image->places; place < image->places + image->count; place++) {
+        memcpy(contents, place->memory, place->size);
+        contents += place->size;
     }
     return image;
 }

@@ -67,6 +67,29 @@ TEST_EACH(a_branch_and_its_original_change_independently, 0, 2)
 }
 END_TEST
 
+TEST(an_image_of_a_branch_outlives_the_branch)
+{
+    struct heap *heap = heap_new();
+    struct state *state = state_in(heap);
+    struct heap_image *first = heap_save(heap), *second;
+    struct heap *branch = heap_branch(first);
+    heap_swap(branch);
+    IN_HEAP(branch, change(state, 10), second = heap_save(branch), change(state, 100));
+    heap_swap(branch);
+    heap_free(branch);
+    branch = heap_branch(second);
+    heap_swap(branch);
+    assert_numbers(state, 11);
+    heap_swap(branch);
+    assert_numbers(state, 1);
+    heap_free(branch);
+    heap_image_free(first);
+    heap_image_free(second);
+    heap_free(heap);
+    free_state(state);
+}
+END_TEST
+
 TEST(a_block_stays_in_its_heap_when_it_grows_outside_and_outlives_the_heap)
 {
     struct heap *heap = heap_new();

@@ -130,6 +130,19 @@ static void check_period(void *context, struct interval time)
         rerun->differs_ns = time.to_ns;
 }
 
+/* A branch that had to catch up saves its progress, because the next question is often a later one.
+ */
+static void offer_checkpoint_of_branch(void *context, uint64_t next_ns)
+{
+    const struct rerun_slot *slot = context;
+    struct checkpoints *all = &slot->owner->checkpoints;
+    const struct checkpoint next = {next_ns, slot->run->cluster->popped, slot->periods_repeated,
+                                    .size = heap_size(slot->branch)};
+    if (next_ns == slot->scenario.no_repair.from_ns &&
+        checkpoint_worth(all, &next) != WORTH_NOTHING)
+        checkpoints_add(all, slot->branch, next);
+}
+
 static void branch(struct rerun_slot *slot, const struct checkpoint *from, uint64_t time_limit_ns)
 {
     struct run *run = slot->run = slot->owner->original;
@@ -140,6 +153,7 @@ static void branch(struct rerun_slot *slot, const struct checkpoint *from, uint6
     run->scenario = &slot->scenario;
     run->shows_progress = false;
     world_branch(run->world, run->scenario, time_limit_ns);
+    run->world->before_step = offer_checkpoint_of_branch;
     measures_branch(run->measures);
     measures_set_reruns(run->measures, (struct rerun_hook){.periods = &slot->owner->periods});
     heap_use(NULL);
