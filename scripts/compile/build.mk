@@ -100,6 +100,7 @@ else ifeq ($(CFLAGS),$(sanitize))
 $(foreach group,$(filter-out hot,$(groups)),$(eval $(group)_flags := -O0))
 endif
 $(foreach group,$(groups),$(eval $($(group)): group_flags := $($(group)_flags)))
+$(call objects,sim/study/change/bootstrap.c): group_flags += -ftree-vectorize
 
 # Turn off clang's warning about mixing enums and doubles, because integer constants are written as enums here.
 warnings := -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-prototypes -Wmissing-prototypes \

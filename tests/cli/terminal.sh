@@ -76,6 +76,11 @@ run_in_terminal dumb 60 "$program" tune scenarios/leader-crash.json --runs 20 --
 holds "tune fits a narrow terminal" width_is_between 40 60
 expect "an explanation" 0 run_in_terminal xterm 80 "$program" explain scenarios/leader-crash.json
 holds "says how far it is" said "of [0-9]* runs"
+holds "and adds up its batches" said "reruns ([1-9][0-9]* in all, [0-9]* s so far)"
+for ms in 1000 2000; do echo "etcd --election-timeout=$ms" >"$folder/$ms.txt"; done
+expect "a comparison under the standard faults" 6 run_in_terminal xterm 80 "$program" compare --preset etcd \
+    --settings "$folder/1000.txt" --settings "$folder/2000.txt" --only crash,pause --runs 1 --jobs 1
+holds "names each fault, and adds them up" said "of 1 seeds of pause (1 in all"
 for words in "run scenarios/split-vote.json" "sweep scenarios/leader-crash.json --runs 400" \
     "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=false --runs 100" \
     "test scenarios/split-vote.json --runs 200"; do

@@ -18,3 +18,11 @@ tells "  says so too" "Limits were checked on only" "run raftsim test"
 expect "a budget that covers all seeds" 0 "${small[@]}" --objective 'leader_changes<=3' --set sweep.seeds=1..4 --format json
 holds "  decides the objective" jq -e '.objectives[0].answer == "met"' "$folder/out"
 expect "a miss on a few seeds still fails" 1 "${small[@]}" --objective 'terms.begun<=0'
+
+plan far '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"rtt": "120ms"}, "sweep": {"seeds": "1..200"}}'
+far=("$program" tune "$folder/far.json" --runs 20 --budget 100ms --format json)
+expect "a timeout below etcd's minimum is replaced" 0 "${far[@]}" --objective 'leader_changes<=9'
+holds "  and only the new one gets all seeds" jq -e '(.candidates[] | select(.present) | .checked_seeds < 200) and
+    (.candidates[] | select(.recommended) | .checked_seeds == 200)' "$folder/out"
+expect "if no setting passes" 1 "${far[@]}" --objective 'terms.begun<=0'
+holds "  the current one gets all seeds too" jq -e '.candidates[] | select(.present) | .checked_seeds == 200' "$folder/out"

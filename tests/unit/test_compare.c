@@ -58,7 +58,7 @@ TEST(an_interval_of_a_change_holds_it_in_95_of_100_samples)
     close_samples(samples);
     for (uint64_t set = 0; set < SETS; set++) {
         open_samples(samples, set, CLUSTERS);
-        bootstrap_gaps(samples, CLUSTERS, gaps, countof(gaps), 1);
+        bootstrap_gaps(samples, CLUSTERS, gaps, countof(gaps), NULL);
         for (size_t i = 0; i < countof(gaps); i++) {
             ck_assert(gaps[i].bounded);
             missed[i] += truth[i] < gaps[i].paired.low || truth[i] > gaps[i].paired.high;
@@ -74,17 +74,27 @@ TEST(an_interval_of_a_change_holds_it_in_95_of_100_samples)
     ck_assert_int_lt(missed_apart, 8);
 }
 
-TEST(workers_change_no_interval)
+TEST(kept_draws_change_no_interval)
 {
-    enum { CLUSTERS = 5001 };
-    struct quantile_gap gaps[] = {{.share = 90, .of = 100}, {.share = 90, .of = 100}};
+    enum { CLUSTERS = 100 };
+    struct memo memo = {0};
     struct sample samples[2];
     open_samples(samples, 7, CLUSTERS);
-    bootstrap_gaps(samples, CLUSTERS, &gaps[0], 1, 1);
-    bootstrap_gaps(samples, CLUSTERS, &gaps[1], 1, 3);
-    ck_assert(gaps[0].bounded && gaps[1].bounded);
-    ck_assert_mem_eq(&gaps[0].paired, &gaps[1].paired, sizeof gaps[0].paired);
-    ck_assert_mem_eq(&gaps[0].apart, &gaps[1].apart, sizeof gaps[0].apart);
+    for (int round = 0; round < 4; round++) {
+        struct quantile_gap gaps[] = {{.share = 50, .of = 100}, {.share = 50, .of = 100}};
+        if (round == 2) /* only the first sample is still known */
+            for (uint32_t i = 0; i < CLUSTERS; i++)
+                samples[1].items[i].value *= 2;
+        if (round == 3)
+            gaps[0].share = gaps[1].share = 90;
+        bootstrap_gaps(samples, CLUSTERS, &gaps[0], 1, NULL);
+        bootstrap_gaps(samples, CLUSTERS, &gaps[1], 1, &memo);
+        ck_assert(gaps[0].bounded && gaps[1].bounded);
+        ck_assert_mem_eq(&gaps[0].paired, &gaps[1].paired, sizeof gaps[0].paired);
+        ck_assert_mem_eq(&gaps[0].apart, &gaps[1].apart, sizeof gaps[0].apart);
+    }
+    ck_assert_uint_eq(memo.offsets.count, 5);
+    memo_close(&memo);
     close_samples(samples);
 }
 
@@ -100,7 +110,7 @@ TEST(too_few_samples_have_no_interval)
         struct quantile_gap gap = {.share = cases[i].share, .of = 100};
         struct sample samples[2];
         open_samples(samples, i, cases[i].clusters);
-        bootstrap_gaps(samples, cases[i].clusters, &gap, 1, 1);
+        bootstrap_gaps(samples, cases[i].clusters, &gap, 1, NULL);
         ck_assert_msg(gap.bounded == cases[i].bounded, "case %zu", i);
         close_samples(samples);
     }
@@ -114,7 +124,7 @@ TEST(what_has_no_end_in_the_interval_has_no_interval)
     for (int which = 0; which < 2; which++)
         for (uint32_t i = 170; i < 200; i++)
             samples[which].items[i].value = INFINITY;
-    bootstrap_gaps(samples, 200, gaps, 2, 1);
+    bootstrap_gaps(samples, 200, gaps, 2, NULL);
     ck_assert(gaps[0].bounded);
     ck_assert(!gaps[1].bounded);
     close_samples(samples);

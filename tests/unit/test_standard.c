@@ -151,7 +151,7 @@ TEST(an_outage_only_warns_if_a_default_cluster_waits_at_least_half_as_long)
     struct opened *test = open_default(ETCD, NULL);
     struct standard_row *row = row_named(test, "crash");
     const struct result_times usual =
-        run_fault_scenario(&row->scenario, (struct seeds_request){1, RUNS, 1, true})
+        run_fault_scenario(&row->scenario, (struct seeds_request){1, RUNS, 1, .fixed = true})
             .sweep.results.waits;
     row->scenario.digest++; /* as if a setting differed */
     for (size_t i = 0; i < countof(rows); i++) {

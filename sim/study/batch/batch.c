@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "sim/backends/library.h"
+#include "sim/base/quantity.h"
+#include "sim/base/stopwatch.h"
 #include "sim/base/terminal.h"
 #include "sim/scenario/settings.h"
 
@@ -53,6 +55,14 @@ uint64_t run_cost(const struct run *run)
     uint64_t events = run->scenario->tcp ? run->cluster->popped : run->cluster->events;
     return events + (uint64_t)EVENTS_A_NODE * run->scenario->node_count;
 }
+
+/* The batches that have ended. This is global because a process has one progress line, to which the
+ * many short batches of a command add up, whichever part of it starts them. */
+static struct {
+    uint64_t done;
+    double since_s; /* when the first began */
+    double shown_s; /* as in struct progress */
+} earlier;
 
 struct batch_state {
     const struct job_batch *batch;
@@ -107,11 +117,39 @@ static void report_crashed_job(void *context, uint64_t job, const char *why)
     batch_state->done++;
 }
 
+static struct progress continue_progress(const char *what)
+{
+    struct progress progress = progress_begin(what);
+    if (!earlier.done)
+        earlier.since_s = earlier.shown_s = progress.since_s;
+    progress.shown_s = progress.rewrites ? 0 : earlier.shown_s;
+    return progress;
+}
+
+/* A later batch shows the command's totals, until it has run long enough to estimate its end. */
+static void show_progress(struct batch_state *state)
+{
+    if (!earlier.done || !progress_has_just_begun(&state->progress))
+        progress_show(&state->progress, state->done, state->batch->count);
+    else
+        progress_line(&state->progress, "%s of %s %s (%s in all, %.0f s so far)",
+                      short_count(state->done).text, short_count(state->batch->count).text,
+                      state->batch->what, short_count(earlier.done + state->done).text,
+                      wall_s() - earlier.since_s);
+}
+
+static void pause_progress(struct batch_state *state)
+{
+    earlier.done += state->done;
+    earlier.shown_s = state->progress.shown_s;
+    progress_end(&state->progress);
+}
+
 static enum workers_stop show_progress_and_check_stop(void *context)
 {
     struct batch_state *batch_state = context;
     const struct job_batch *batch = batch_state->batch;
-    progress_show(&batch_state->progress, batch_state->done, batch->count);
+    show_progress(batch_state);
     if (batch_state->enough)
         return WORKERS_ENOUGH;
     return batch->tick ? batch->tick(batch->context) : WORKERS_GO_ON;
@@ -119,7 +157,7 @@ static enum workers_stop show_progress_and_check_stop(void *context)
 
 static void run_jobs_in_forked_workers(struct batch_state *batch_state)
 {
-    progress_show(&batch_state->progress, 0, batch_state->batch->count);
+    show_progress(batch_state);
     workers_run(&(struct workers){.count = batch_state->batch->workers,
                                   .jobs = batch_state->batch->count,
                                   .context = batch_state,
@@ -133,16 +171,16 @@ static void run_jobs_in_forked_workers(struct batch_state *batch_state)
 
 void batch_run(const struct job_batch *batch)
 {
-    struct batch_state batch_state = {.batch = batch, .progress = progress_begin(batch->what)};
+    struct batch_state batch_state = {.batch = batch, .progress = continue_progress(batch->what)};
     run_jobs_in_forked_workers(&batch_state);
-    progress_end(&batch_state.progress);
+    pause_progress(&batch_state);
 }
 
 void batch_run_in_order(const struct job_batch *batch)
 {
     struct batch_state batch_state = {.batch = batch,
                                       .waiting = allocate(batch->count, sizeof(struct bytes)),
-                                      .progress = progress_begin(batch->what)};
+                                      .progress = continue_progress(batch->what)};
     if (batch->workers != 1 && batch->count > 1)
         run_jobs_in_forked_workers(&batch_state);
     else
@@ -152,7 +190,7 @@ void batch_run_in_order(const struct job_batch *batch)
             run_job_in_worker(&batch_state, NULL, job, &batch_state.waiting[job]);
             deliver_result(&batch_state, job, &batch_state.waiting[job]);
         }
-    progress_end(&batch_state.progress);
+    pause_progress(&batch_state);
     for (uint32_t i = 0; i < SIDES_MAX; i++)
         if (batch_state.run_slots[i])
             run_free(batch_state.run_slots[i]);

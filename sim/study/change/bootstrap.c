@@ -5,13 +5,10 @@
 #include <string.h>
 
 #include "raft/chance.h"
-#include "sim/base/workers.h"
 
 enum { DRAWS = 2000, DRAWS_OF_MANY = 1000, MANY = 100000 };
 /* Loops over clusters go in blocks of a fixed size, which compilers turn into vector code. */
 enum { BLOCK = 32 };
-/* With fewer clusters, all draws take less time than starting workers. */
-enum { MIN_WORK_TO_FORK = 5000 };
 #define TAIL_99 .005
 
 static int by_value(const void *a, const void *b)
@@ -73,6 +70,7 @@ struct outcome {
     const struct sample *sample;
     uint16_t *sizes;   /* how many of it each cluster has */
     double *quantiles; /* what it gave in each draw: [quantile * draws + draw] */
+    bool is_known;     /* `quantiles` came from the memo */
 };
 
 struct bootstrap {
@@ -81,12 +79,6 @@ struct bootstrap {
     size_t places;    /* clusters, rounded up to whole blocks */
     uint8_t *weights; /* [places] */
     struct outcome outcomes[2];
-    bool taken[DRAWS];
-};
-
-/* The quantiles of both samples in one draw. */
-struct drawn {
-    double quantiles[2][BOOTSTRAP_QUANTILES_MAX];
 };
 
 static uint64_t drawn_size(const struct bootstrap *plan, const uint16_t *sizes)
@@ -102,8 +94,7 @@ static uint64_t drawn_size(const struct bootstrap *plan, const uint16_t *sizes)
 }
 
 /* From the top down: the quantiles of interest are in the upper half. */
-static void find_quantiles(const struct bootstrap *plan, const struct outcome *outcome,
-                           double *quantiles)
+static void find_quantiles(const struct bootstrap *plan, const struct outcome *outcome, size_t draw)
 {
     const struct measured *items = outcome->sample->items;
     uint64_t all = drawn_size(plan, outcome->sizes), passed = 0;
@@ -112,56 +103,19 @@ static void find_quantiles(const struct bootstrap *plan, const struct outcome *o
         uint64_t rank = quantile_rank(all, plan->gaps[i].share, plan->gaps[i].of);
         while (rank > 0 && passed <= all - rank)
             passed += plan->weights[items[--at].cluster];
-        quantiles[i] = rank > 0 ? items[at].value : (double)NAN;
+        outcome->quantiles[i * (size_t)plan->draws + draw] =
+            rank > 0 ? items[at].value : (double)NAN;
     }
 }
 
-static void make_draw(void *context, void *state, uint64_t draw, struct bytes *result)
+static void make_draws(const struct bootstrap *plan)
 {
-    const struct bootstrap *plan = context;
-    struct drawn drawn = {0};
-    (void)state;
-    draw_weights(plan->weights, plan->places, draw);
-    for (int which = 0; which < 2; which++)
-        find_quantiles(plan, &plan->outcomes[which], drawn.quantiles[which]);
-    bytes_add(result, &drawn, sizeof drawn);
-}
-
-static void take_draw(void *context, uint64_t draw, const struct bytes *result)
-{
-    struct bootstrap *plan = context;
-    struct drawn drawn;
-    memcpy(&drawn, result->data, sizeof drawn);
-    for (int which = 0; which < 2; which++)
-        for (size_t i = 0; i < plan->count; i++)
-            plan->outcomes[which].quantiles[i * plan->draws + draw] = drawn.quantiles[which][i];
-    plan->taken[draw] = true;
-}
-
-static void lose_draw(void *context, uint64_t draw, const char *why)
-{
-    (void)context, (void)draw, (void)why; /* make_draws makes it again */
-}
-
-/* This process makes what workers have not: all if there are few, and the rest after Ctrl-C. */
-static void make_draws(struct bootstrap *plan, uint32_t workers)
-{
-    struct bytes result = {0};
-    if (plan->places >= MIN_WORK_TO_FORK && workers != 1)
-        workers_run(&(struct workers){.count = workers,
-                                      .jobs = plan->draws,
-                                      .context = plan,
-                                      .work = make_draw,
-                                      .take = take_draw,
-                                      .lost = lose_draw});
     for (uint32_t draw = 0; draw < plan->draws; draw++) {
-        if (plan->taken[draw])
-            continue;
-        result.size = 0;
-        make_draw(plan, NULL, draw, &result);
-        take_draw(plan, draw, &result);
+        draw_weights(plan->weights, plan->places, draw);
+        for (int which = 0; which < 2; which++)
+            if (!plan->outcomes[which].is_known)
+                find_quantiles(plan, &plan->outcomes[which], draw);
     }
-    free(result.data);
 }
 
 /* The interval that leaves out the share `tail` of the ascending changes on each side. */
@@ -216,8 +170,23 @@ void bootstrap_no_gaps(const struct sample *sample, uint32_t clusters, struct qu
     }
 }
 
+/* A cluster's weight in a draw depends on no sample, so a sample gives the same quantiles in every
+ * pair. */
+static struct memo_key key_of(const struct bootstrap *plan, const struct sample *sample)
+{
+    uint64_t hash = plan->draws;
+    for (uint32_t i = 0; i < plan->count; i++)
+        hash = chance_draw(chance_draw(hash, plan->gaps[i].share), plan->gaps[i].of);
+    for (size_t i = 0; i < sample->count; i++) {
+        uint64_t bits;
+        memcpy(&bits, &sample->items[i].value, sizeof bits);
+        hash = chance_draw(chance_draw(hash, bits), sample->items[i].cluster);
+    }
+    return (struct memo_key){hash, sample->count};
+}
+
 void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct quantile_gap *gaps,
-                    uint32_t count, uint32_t workers)
+                    uint32_t count, struct memo *memo)
 {
     struct bootstrap plan = {.gaps = gaps,
                              .count = count,
@@ -229,17 +198,24 @@ void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct qu
         gaps[i].bounded = false;
     if (clusters < BOOTSTRAP_CLUSTERS_LEAST)
         return;
+    const size_t size = (size_t)count * plan.draws * sizeof(double);
+    const struct memo_key keys[2] = {key_of(&plan, &samples[0]), key_of(&plan, &samples[1])};
     plan.weights = allocate(plan.places, sizeof *plan.weights);
     for (int which = 0; which < 2; which++) {
+        const struct bytes known = memo_find(memo, keys[which]);
         outcomes[which] = (struct outcome){&samples[which], allocate(plan.places, sizeof(uint16_t)),
-                                           allocate((size_t)count * plan.draws, sizeof(double))};
+                                           allocate(1, size), known.data != NULL};
+        if (known.data)
+            memcpy(outcomes[which].quantiles, known.data, size);
         for (size_t i = 0; i < samples[which].count; i++)
             outcomes[which].sizes[samples[which].items[i].cluster]++;
     }
-    make_draws(&plan, workers);
+    if (!outcomes[0].is_known || !outcomes[1].is_known)
+        make_draws(&plan);
     for (uint32_t i = 0; i < count; i++)
         fill_gap(&plan, i, &gaps[i]);
     for (int which = 0; which < 2; which++) {
+        memo_add(memo, keys[which], outcomes[which].quantiles, size);
         free(outcomes[which].sizes);
         free(outcomes[which].quantiles);
     }

@@ -8,6 +8,7 @@
 #define SIM_STUDY_CHANGE_BOOTSTRAP_H
 
 #include "sim/base/statistics.h"
+#include "sim/study/batch/memo.h"
 
 enum { BOOTSTRAP_QUANTILES_MAX = 8, BOOTSTRAP_CLUSTERS_LEAST = 20 };
 
@@ -41,10 +42,10 @@ struct quantile_gap {
     struct confidence paired, strict /* the paired one at 99 % */, apart;
 };
 
-/* Fills the intervals of `count` quantiles, ascending. Clusters are numbered from 0. The number of
- * workers (0: one for each processor) changes no result. */
+/* Fills the intervals of `count` quantiles, ascending. Clusters are numbered from 0. `memo`, which
+ * may be NULL, keeps each sample's draws for later calls. */
 void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct quantile_gap *gaps,
-                    uint32_t count, uint32_t workers);
+                    uint32_t count, struct memo *memo);
 /* The same for a side that is compared with itself. Every gap is 0, so no draw is needed. */
 void bootstrap_no_gaps(const struct sample *sample, uint32_t clusters, struct quantile_gap *gaps,
                        uint32_t count);

@@ -131,8 +131,8 @@ struct change_trial {
     struct runs *runs;
     struct change_verdict verdict;
 };
-struct change_trial *run_change_trial(const struct scenario *const plans[2], uint64_t first_seed,
-                                      uint64_t seeds, uint32_t jobs, struct tolerance allowed);
+struct change_trial *run_change_trial(const struct scenario *const plans[2],
+                                      struct seeds_request seeds, struct tolerance allowed);
 void change_trial_free(struct change_trial *trial);
 
 /* ---- veto.c: timeouts that are so short that healthy leaders are replaced ---- */

@@ -151,7 +151,7 @@ static void find_quantiles(struct comparison *c)
     if (c->sides[0] == c->sides[1])
         bootstrap_no_gaps(c->samples, clusters_of(c), gaps, countof(gaps));
     else
-        bootstrap_gaps(c->samples, clusters_of(c), gaps, countof(gaps), c->runs->jobs);
+        bootstrap_gaps(c->samples, clusters_of(c), gaps, countof(gaps), c->runs->resampled);
     for (size_t i = 0; i < countof(gaps); i++) {
         struct change *change = &c->changes[CHANGE_P50 + i];
         double a = sample_quantile(&c->samples[0], gaps[i].share, gaps[i].of);

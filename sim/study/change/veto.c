@@ -76,8 +76,9 @@ static bool is_slower_than_needed(const struct change_verdict *verdict, enum rat
     bool slower = !copy_scenario_with_timers_of(&retimed, before, after);
     if (!slower) {
         const struct scenario *const plans[2] = {&retimed, after};
-        struct change_trial *rest = run_change_trial(plans, runs->first, runs->done, runs->jobs,
-                                                     verdict->deciding->tolerance);
+        struct change_trial *rest = run_change_trial(
+            plans, (struct seeds_request){runs->first, runs->done, .jobs = runs->jobs},
+            verdict->deciding->tolerance);
         slower = change_gate(&rest->verdict) != VERDICT_PASS;
         change_trial_free(rest);
     }

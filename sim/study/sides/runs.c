@@ -26,6 +26,7 @@ struct runs *runs_new(uint64_t first, uint64_t last)
 {
     struct runs *runs = allocate_unset(1, sizeof *runs);
     *runs = (struct runs){.first = first, .last = last, .jobs = 1};
+    runs->resampled = allocate(1, sizeof *runs->resampled);
     runs->failed_terms = metric_named("terms.failed");
     runs->unplanned = metric_named("elections.unplanned");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -272,16 +273,33 @@ static void pack_side(const struct runs *runs, const struct side *side, struct r
     bytes_add(result, &judged, sizeof judged);
 }
 
+/* A result with common flows depends on the other sides, so it is not shared. */
+static struct memo *memo_of(const struct runs *runs, const struct side *side)
+{
+    return side->common_flows ? NULL : runs->shared;
+}
+
+static struct memo_key key_of(const struct runs *runs, const struct side *side, uint64_t job)
+{
+    return (struct memo_key){side->plan->digest, runs->first + side->shift + job};
+}
+
 void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct run *done,
                struct bytes *result)
 {
     for (uint32_t i = 0; i < runs->side_count; i++) {
         const struct side *side = &runs->sides[i];
-        uint64_t size = 0;
         size_t head = result->size;
         if (!side->plan || side->repeats_first)
             continue;
+        const struct bytes known = memo_find(memo_of(runs, side), key_of(runs, side, job));
+        uint64_t size = known.size;
         bytes_add(result, &size, sizeof size);
+        if (known.data) {
+            bytes_add(result, known.data, known.size);
+            done = NULL;
+            continue;
+        }
         if (!worlds[i]) /* each side has its own, and finds its memory as it left it */
             worlds[i] = run_new();
         const struct run_options options = {.yardstick = runs->yardstick};
@@ -348,6 +366,7 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
 {
     struct judged judged;
     must(packed->size >= sizeof judged);
+    memo_add(memo_of(runs, side), key_of(runs, side, job), packed->data, packed->size);
     size_t size = packed->size - sizeof judged;
     memcpy(&judged, packed->data + size, sizeof judged);
     const struct bytes columns = {.data = packed->data, .size = size};
@@ -527,6 +546,8 @@ void runs_free(struct runs *runs)
     for (uint32_t i = 0; i < runs->metric_count; i++)
         free(runs->metrics[i].name);
     unpack_close(&runs->unpacking);
+    memo_close(runs->resampled);
+    free(runs->resampled);
     free(runs);
 }
 

@@ -9,6 +9,7 @@
 #include "sim/show/document.h"
 #include "sim/show/tally.h"
 #include "sim/study/batch/batch.h"
+#include "sim/study/batch/memo.h"
 #include "sim/study/sweep/sweep.h"
 
 enum { METRICS_MAX = 512 };
@@ -123,8 +124,12 @@ struct runs {
      * run whose harms differ from the saved ones is judged again by those limits. */
     const struct scenario *saved_limits;
     struct paths *exercised; /* optional; the runs of a suite share it (change/exercise.h) */
-    bool metrics_only;       /* nobody reads verdicts or harms */
-    bool confirms_failures;  /* by run_repeat; set it only if you read runs_verdict */
+    /* Optional. Runs that share it simulate a scenario's seed only once, so they must have the same
+     * yardstick, saved_limits, metrics_only and confirms_failures. */
+    struct memo *shared;
+    struct memo *resampled; /* the bootstrap's draws, for all comparisons of these sides */
+    bool metrics_only;      /* nobody reads verdicts or harms */
+    bool confirms_failures; /* by run_repeat; set it only if you read runs_verdict */
     /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
      * they leave out hidden outages. */
     bool with_results;
@@ -133,6 +138,13 @@ struct runs {
     struct asked_metric metrics[METRICS_MAX];
     struct metric_ref failed_terms, unplanned, harm_metrics[HARM_COUNT];
     struct unpacking unpacking;
+};
+
+struct seeds_request {
+    uint64_t first, count;
+    uint32_t jobs;
+    bool fixed;          /* no seeds are added to decide an objective */
+    struct memo *shared; /* as in struct runs */
 };
 
 static inline uint64_t runs_seeds(const struct runs *runs)

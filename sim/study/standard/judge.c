@@ -162,7 +162,7 @@ static struct fault_outcome run_on_cluster(const struct standard *standard,
 {
     const struct seeds_request seeds = {row->outcome.sweep.range.first,
                                         reference_seed_count(&row->outcome), standard->request.jobs,
-                                        .fixed = true};
+                                        .fixed = true, standard->request.shared};
     const struct cluster_fault fault =
         describe_fault_for_cluster(cluster, row->fault.fault, row->fault.instance);
     struct fault_outcome outcome = {.complete = true};

@@ -63,6 +63,7 @@ struct fault_outcome run_fault_scenario(const struct scenario *scenario, struct 
     struct runs *runs = runs_new_of(scenario, seeds.first, seeds.first + seeds.count - 1);
     runs->with_results = true;
     runs->yardstick = NULL;
+    runs->shared = seeds.shared;
     runs_execute(runs, seeds.jobs, str("seeds of %s", scenario->file));
     while (!seeds.fixed && runs_objectives_need_seeds(runs, 0) && runs_add_seeds(runs))
         continue;

@@ -23,11 +23,6 @@ struct fault_outcome {
 /* Reads one side of finished runs. Call runs_objectives first. */
 struct fault_outcome fault_outcome_of(const struct runs *runs, uint32_t side);
 
-struct seeds_request {
-    uint64_t first, count;
-    uint32_t jobs;
-    bool fixed; /* no seeds are added to decide an objective */
-};
 /* Runs the scenario, and judges its objectives. */
 struct fault_outcome run_fault_scenario(const struct scenario *scenario,
                                         struct seeds_request seeds);

@@ -259,9 +259,10 @@ struct seeds_request seeds_for_row(const struct standard *standard, const struct
 {
     const struct standard_request *request = &standard->request;
     if (request->runs)
-        return (struct seeds_request){request->first_seed, request->runs, request->jobs, true};
+        return (struct seeds_request){request->first_seed, request->runs, request->jobs, true,
+                                      request->shared};
     return (struct seeds_request){1, objectives_default_runs(&row->scenario, row->fault.seeds),
-                                  request->jobs, false};
+                                  request->jobs, false, request->shared};
 }
 
 /* Returns the --set that gives the starter of `raftsim new` the row's verdict, or "" if it needs

@@ -77,6 +77,7 @@ struct standard_request {
     bool is_gate;     /* the cluster is one side of a change */
     struct stability_request stability; /* only the limits of a gate */
     bool of_design;                     /* list_design_faults gives the rows */
+    struct memo *shared;                /* as in struct runs */
 };
 
 /* Why the simulated cluster may not be the one that the user's files deploy. */

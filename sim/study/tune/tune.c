@@ -235,6 +235,8 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
     candidate->checked_seeds = min_u64(seeds, runs->last - first + 1);
     runs->last = first + candidate->checked_seeds - 1;
     runs->with_results = true;
+    runs->yardstick = tune->scenario;
+    runs->shared = &tune->known_runs;
     runs_execute(runs, tune->jobs, "seeds");
     candidate->missed = describe_first_failed_check(&runs->sides[0].sweep);
     runs->sides[0].pool->objectives.scenario =
@@ -256,6 +258,13 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
         candidate->missed = describe_first_missed_objective(&others);
 }
 
+static bool is_ruled_out(const struct tune *tune, const struct candidate *candidate)
+{
+    return *candidate->veto || candidate->below_floor ||
+           candidate->tolerated_pause_ns < tune->demands.stall_ns ||
+           needless_verdict(&candidate->needless, tune->demands.a_day) == NEEDLESS_TOO_MANY;
+}
+
 /* Runs the scenario as it is, and with the candidate's timers unless these are the present ones. */
 static void run_whole(struct tune *tune, struct candidate *candidate)
 {
@@ -265,8 +274,9 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     const uint64_t seeds = min_u64(affordable_seeds(tune, WHOLE_SHARE, cost), WHOLE_MOST);
     const struct scenario *const plans[2] = {tune->scenario,
                                              candidate->present ? tune->scenario : &plan};
-    struct change_trial *trial = run_change_trial(plans, tune->first, seeds, tune->jobs,
-                                                  (struct tolerance){.with_paired_median = true});
+    struct change_trial *trial = run_change_trial(
+        plans, (struct seeds_request){tune->first, seeds, tune->jobs, .shared = &tune->known_runs},
+        (struct tolerance){.with_paired_median = true});
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs->lost;
     candidate->shortens = shortens_timeouts(tune->scenario, &plan);
@@ -289,10 +299,11 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     if (trial->verdict.rating == RATING_WORSE)
         sentence_copy(candidate->loss, describe_change_loss(&trial->verdict, "now").reason);
     change_trial_free(trial);
-    bool is_eligible = candidate->present || (meets_demands(candidate, &tune->demands) &&
-                                              !candidate->adds && !candidate->undecides);
-    judge_objectives(tune, candidate, &plan,
-                     is_eligible ? affordable_seeds(tune, LIMITS_SHARE, cost) : seeds);
+    bool is_eligible = candidate->present ? !is_ruled_out(tune, candidate)
+                                          : meets_demands(candidate, &tune->demands) &&
+                                                !candidate->adds && !candidate->undecides;
+    candidate->affordable_seeds = affordable_seeds(tune, LIMITS_SHARE, cost);
+    judge_objectives(tune, candidate, &plan, is_eligible ? candidate->affordable_seeds : seeds);
     scenario_close(&plan);
 }
 
@@ -354,13 +365,6 @@ static bool measure_at_rest(struct tune *tune, struct candidate *one)
     scenario_close(&plan);
     scenario_close(&crash);
     return stays;
-}
-
-static bool is_ruled_out(const struct tune *tune, const struct candidate *candidate)
-{
-    return *candidate->veto || candidate->below_floor ||
-           candidate->tolerated_pause_ns < tune->demands.stall_ns ||
-           needless_verdict(&candidate->needless, tune->demands.a_day) == NEEDLESS_TOO_MANY;
 }
 
 /* Goes from the longest timeout down. The first that is ruled out stays, to show where the search
@@ -432,6 +436,17 @@ static bool longer_may_help(const struct tune *tune)
            !meets_demands(last, &tune->demands);
 }
 
+/* If no setting passes, the present one competes with the others although it is ruled out. It then
+ * needs all seeds of its objectives. */
+static void reconsider_present(struct tune *tune)
+{
+    struct candidate *now = &tune->candidates[present_of(tune) - tune->candidates];
+    if (flaw_passes(chosen_of(tune)->flaw) || !is_ruled_out(tune, now) || !is_partly_checked(now))
+        return;
+    judge_objectives(tune, now, tune->scenario, now->affordable_seeds);
+    tune->chosen = choose_harmless(tune);
+}
+
 bool tune_run(struct tune *tune)
 {
     tune->count = candidates_list(tune->scenario, &tune->demands, tune->candidates);
@@ -439,5 +454,8 @@ bool tune_run(struct tune *tune)
         from = tune->count;
         tune->count = candidates_extend(tune->scenario, &tune->demands, tune->candidates, from);
     }
+    if (!interrupt_signal())
+        reconsider_present(tune);
+    memo_close(&tune->known_runs);
     return !interrupt_signal();
 }

@@ -63,6 +63,7 @@ struct candidate {
     struct first_miss missed;
     /* The seeds on which these two were judged, and on which `raftsim test` judges them. */
     uint64_t checked_seeds, test_seeds;
+    uint64_t affordable_seeds; /* the most that the budget allows for them */
     /* What the choice says of it. */
     enum flaw flaw;
     bool dominated; /* a longer timeout is faster, and no worse in anything else */
@@ -144,6 +145,7 @@ struct tune {
     struct candidate candidates[CANDIDATES_MAX];
     uint32_t count, chosen;
     uint64_t sampled_events; /* spent on needless elections so far */
+    struct memo known_runs;  /* of the whole scenario; only tune_run uses it */
     /* The whole scenario under the present timers: */
     uint64_t whole_runs;
     struct harm_change harms[HARM_COUNT]; /* in which A and B are the same side */
