@@ -1,6 +1,5 @@
 #include "raft/heap.h"
 
-#include <search.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -12,10 +11,11 @@
 enum { SWAPPED_AT_ONCE = 16 }; /* bytes that fit in a register */
 
 struct block {
-    void *memory; /* first, so that a pointer to an address serves as a key */
+    void *memory;
     size_t size;
     struct heap *heap;
-    struct block *next, **link;
+    struct block *next, **link; /* in its heap */
+    struct block *next_in_bucket;
     bool is_saved;   /* an image has it */
     bool is_retired; /* it was deallocated since */
 };
@@ -39,7 +39,9 @@ struct heap_image {
  * cannot affect a result. raftsim has one thread. */
 static struct {
     struct heap *in_use;
-    void *blocks; /* of all heaps, as a search tree */
+    /* The blocks of all heaps, by address. With tsearch, this took 5 % of a sweep. */
+    struct block **buckets;
+    size_t bucket_count, block_count;
 } heaps;
 
 static void *checked(void *memory)
@@ -50,32 +52,57 @@ static void *checked(void *memory)
 
 /* ---- the blocks of heaps ---- */
 
-static int compare_addresses(const void *one, const void *other)
+static struct block **bucket_of(const void *memory)
 {
-    uintptr_t a = (uintptr_t) * (void *const *)one, b = (uintptr_t) * (void *const *)other;
-    return (a > b) - (a < b);
+    uint64_t hash = (uint64_t)(uintptr_t)memory * UINT64_C(0x9e3779b97f4a7c15);
+    return &heaps.buckets[(hash >> 32) & (heaps.bucket_count - 1)];
 }
 
-static struct block *find_block(void *memory)
+/* Returns the link to the block at this address, or else the end of its bucket. */
+static struct block **link_to(const void *memory)
 {
-    void *node = memory ? tfind((void *)&memory, &heaps.blocks, compare_addresses) : NULL;
-    return node ? *(struct block **)node : NULL;
+    struct block **link = bucket_of(memory);
+    while (*link && (*link)->memory != memory)
+        link = &(*link)->next_in_bucket;
+    return link;
+}
+
+static struct block *find_block(const void *memory)
+{
+    return memory && heaps.block_count ? *link_to(memory) : NULL;
+}
+
+static void double_buckets(void)
+{
+    enum { FIRST_COUNT = 1024 };
+    struct block **old = heaps.buckets;
+    size_t old_count = heaps.bucket_count;
+    heaps.bucket_count = old_count ? 2 * old_count : FIRST_COUNT;
+    heaps.buckets = (struct block **)checked(calloc(heaps.bucket_count, sizeof(struct block *)));
+    for (size_t i = 0; i < old_count; i++)
+        for (struct block *block = old[i], *next; block; block = next) {
+            next = block->next_in_bucket;
+            block->next_in_bucket = NULL;
+            *link_to(block->memory) = block;
+        }
+    free((void *)old);
 }
 
 static void *add_block(struct heap *heap, void *memory, size_t size)
 {
     if (!heap)
         return memory;
-    struct block *block = checked(malloc(sizeof *block));
+    if (heaps.block_count++ == heaps.bucket_count)
+        double_buckets();
+    struct block **link = link_to(memory);
+    must(!*link); /* fails if a heap's block was passed to `free` */
+    struct block *block = *link = checked(malloc(sizeof *block));
     *block = (struct block){memory, size, heap, .next = heap->blocks, .link = &heap->blocks};
     if (block->next)
         block->next->link = &block->next;
     heap->blocks = block;
     heap->size += size;
     heap->count++;
-    /* The address is known already if a heap's block was passed to `free`. */
-    struct block **stored = checked(tsearch(block, &heaps.blocks, compare_addresses));
-    must(*stored == block);
     return memory;
 }
 
@@ -92,7 +119,8 @@ static void remove_block(struct block *block)
     *block->link = block->next;
     if (block->next)
         block->next->link = block->link;
-    tdelete(block, &heaps.blocks, compare_addresses);
+    *link_to(block->memory) = block->next_in_bucket;
+    heaps.block_count--;
     free(block);
 }
 
