@@ -158,6 +158,7 @@ void configure_latest(struct core *core)
     bool promotable = votes && restricted_has_timer(core);
     core->timer.changed |= core->promotable != promotable;
     core->promotable = promotable;
+    core->settled = votes && !core->members.auto_leave;
     if (core->view.role != RAFT_LEADER)
         return;
     if (core->members.auto_leave)

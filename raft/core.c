@@ -52,6 +52,7 @@ void core_log_changed(struct core *core, uint64_t from)
     if (!view->changed_from || from < view->changed_from)
         view->changed_from = from;
     core->dirty = true;
+    core->settled = false;
     core->unwritten = core->ticket + 1;
 }
 
@@ -233,7 +234,7 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         receive_message(core);
     else
         take_input(core);
-    if (core->log.change_count | core->view.configured)
+    if ((core->log.change_count | core->view.configured) && !core->settled)
         configure_latest(core);
     if (core->dirty)
         issue_write(core);

@@ -108,6 +108,7 @@ struct core {
     uint64_t self_vote;  /* own vote counts when this write is durable; 0: counted or none */
     uint64_t stable;     /* last index of the log known to be durable */
     bool overwritten;    /* the change that the members come from was cut off the log */
+    bool settled;        /* configure_latest has nothing to do until the log changes */
     bool restored;       /* this step took a snapshot in: the write carries it */
     uint64_t offered;    /* entries up to here were given out to be applied */
 

@@ -5,24 +5,18 @@
 
 #include "raft/heap.h"
 
-static void *grown(void *array, size_t count, size_t size)
-{
-    void *more = reallocate(array, count, size);
-    return more;
-}
-
 /* Room for all members, by position and by id. Rings of an earlier life stay with their slots. */
 static void reserve_peers(struct core *core, uint32_t count, uint32_t greatest)
 {
     if (count > core->peer_room) {
-        core->peers = grown(core->peers, count, sizeof *core->peers);
-        core->voters = grown(core->voters, count, sizeof *core->voters);
+        core->peers = reallocate(core->peers, count, sizeof *core->peers);
+        core->voters = reallocate(core->voters, count, sizeof *core->voters);
         memset(core->peers + core->peer_room, 0, (count - core->peer_room) * sizeof *core->peers);
         core->peer_room = count;
     }
     if (greatest + 1 > core->slot_room) {
         core->slot_room = greatest + 1;
-        core->slots = grown(core->slots, core->slot_room, sizeof *core->slots);
+        core->slots = reallocate(core->slots, core->slot_room, sizeof *core->slots);
     }
     core->slot_count = greatest + 1;
     memset(core->slots, 0, core->slot_count * sizeof *core->slots);

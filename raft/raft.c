@@ -56,8 +56,7 @@ static void *grow(void *array, size_t *room, size_t need, size_t size)
     if (need <= *room)
         return array;
     *room = need * 2 < 16 ? 16 : need * 2;
-    void *grown = reallocate(array, *room, size);
-    return grown;
+    return reallocate(array, *room, size);
 }
 
 struct raft_message *raft_output_message(struct raft_output *output, uint32_t body_size)

@@ -250,8 +250,9 @@ void kraft_campaign(struct kraft *kraft, enum raft_note_kind why)
 }
 
 /* Handles the expiry of the current state's timer. A leader has then failed check quorum, and
- * resigns. Other nodes give up a pre-vote, move to the next epoch, back off or campaign. */
-void kraft_on_timeout(struct kraft *kraft)
+ * resigns. Other nodes give up a pre-vote, move to the next epoch, back off or campaign. Not
+ * inlined, which keeps the step for a message short. */
+__attribute__((noinline)) void kraft_on_timeout(struct kraft *kraft)
 {
     if (kraft->state == KRAFT_LEADER) {
         kraft_report_event(

@@ -1,6 +1,7 @@
 #include "sim/base/text.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -297,19 +298,28 @@ static void drop_zeros(char *text)
     text[count] = '\0';
 }
 
-/* ns / unit, in integers, with as many decimals as say it exactly (at most 9). */
+/* count / unit, with as many decimals as it needs to be exact. The unit is a power of ten. */
+static struct short_text quotient(uint64_t count, uint64_t unit)
+{
+    struct short_text result;
+    char *end = result.text + 1;
+    uint64_t whole = count / unit;
+    for (uint64_t rest = whole; rest >= 10; rest /= 10)
+        end++;
+    for (char *digit = end; digit > result.text; whole /= 10)
+        *--digit = (char)('0' + whole % 10);
+    if (count % unit)
+        *end++ = '.';
+    for (uint64_t rest = count % unit; rest; rest = rest * 10 % unit)
+        *end++ = (char)('0' + rest * 10 / unit);
+    *end = '\0';
+    return result;
+}
+
 static struct short_text in_unit(uint64_t ns, uint64_t unit, const char *name)
 {
     struct short_text result;
-    char digits[24] = "";
-    int decimals = 0;
-    for (uint64_t scale = unit; scale >= 10; scale /= 10)
-        decimals++;
-    must(decimals <= 9);
-    if (decimals)
-        snprintf(digits, sizeof digits, ".%0*" PRIu64, decimals, ns % unit);
-    drop_zeros(digits);
-    snprintf(result.text, sizeof result.text, "%" PRIu64 "%s %s", ns / unit, digits, name);
+    snprintf(result.text, sizeof result.text, "%.24s %s", quotient(ns, unit).text, name);
     return result;
 }
 
@@ -394,6 +404,11 @@ struct short_text short_tenths(uint64_t tenths)
 
 struct short_text short_number(double number, int decimals)
 {
+    /* printf is slow, so it gets only numbers that a double cannot scale and round safely. */
+    static const uint32_t units[] = {1, 10, 100, 1000, 10000, 100000, 1000000};
+    double scaled = (size_t)decimals < countof(units) ? number * units[decimals] : -1;
+    if (scaled >= 0 && scaled < 1e14 && fabs(scaled - round(scaled)) < 0.49)
+        return quotient((uint64_t)round(scaled), units[decimals]);
     struct short_text result;
     snprintf(result.text, sizeof result.text, "%.*f", decimals, number);
     drop_zeros(result.text);

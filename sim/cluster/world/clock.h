@@ -31,10 +31,13 @@ static inline uint64_t clock_raft(struct world *world, struct node *node)
     return own + node->raft_ahead_ns;
 }
 
-/* What the machine's clock shows, which runs on while the process is paused. */
-static inline uint64_t clock_machine(struct world *world, struct node *node)
+/* Gives the input the time of clock_raft, and how far that is behind the machine's clock, which
+ * runs on while the process is paused. Reads the clock only once, because every step needs this. */
+static inline void clock_stamp(struct world *world, struct node *node, struct raft_input *input)
 {
-    return clock_own(world, node) + node->state.clock.skipped_ns;
+    uint64_t own = clock_own(world, node);
+    input->now_ns = (node->state.blocked ? node->blocked_own_ns : own) + node->raft_ahead_ns;
+    input->behind_ns = own + node->state.clock.skipped_ns - input->now_ns;
 }
 
 /* The first simulated time, not before now, at which the clock shows `own_ns`; at most NS_MAX. */

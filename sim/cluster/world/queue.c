@@ -105,12 +105,17 @@ static void close_root(struct queue *queue)
         become_list(queue);
 }
 
+static inline uint64_t bucket_of(const struct queue *queue, uint64_t at_ns)
+{
+    return at_ns >> (QUEUE_BUCKET_BITS + queue->widening);
+}
+
 /* False: it is not near, or its bucket holds so many before it that the heap costs less. The ring
  * ends a word early, so that the word of the present has no bits of the ring's end. */
 static inline bool insert_near(struct queue *queue, struct queue_key key, struct queue_slot *slot)
 {
     enum { STEPS_MAX = 8 };
-    uint64_t bucket = key.at_ns >> QUEUE_BUCKET_BITS;
+    uint64_t bucket = bucket_of(queue, key.at_ns);
     if (bucket - queue->bucket >= QUEUE_BUCKETS - WORD_BITS)
         return false;
     uint32_t *place = &queue->near[bucket % QUEUE_BUCKETS], steps = 0;
@@ -193,8 +198,8 @@ __attribute__((noinline)) static bool take_earlier(struct queue *queue, struct q
     } else {
         return false;
     }
-    if (key->at_ns >> QUEUE_BUCKET_BITS > queue->bucket) /* never back: the ring would be torn */
-        queue->bucket = key->at_ns >> QUEUE_BUCKET_BITS;
+    if (bucket_of(queue, key->at_ns) > queue->bucket) /* never back: the ring would be torn */
+        queue->bucket = bucket_of(queue, key->at_ns);
     return true;
 }
 
@@ -207,7 +212,7 @@ static inline bool take_of_many(struct queue *queue, struct queue_key *key)
     if (first_of(queue, bucket)->key.at_ns >= queue->far_ns)
         return take_earlier(queue, key);
     *key = take_near(queue, bucket);
-    queue->bucket = key->at_ns >> QUEUE_BUCKET_BITS;
+    queue->bucket = bucket_of(queue, key->at_ns);
     return true;
 }
 
@@ -236,6 +241,11 @@ __attribute__((always_inline)) static inline bool take(struct queue *queue, stru
 bool queue_pop(struct queue *queue, struct moment *moment, struct event *event)
 {
     return take(queue, moment, event);
+}
+
+void queue_discard_first(struct queue *queue)
+{
+    take(queue, &(struct moment){0}, &(struct event){0});
 }
 
 static const struct queue_key *first_key(struct queue *queue)
@@ -270,7 +280,7 @@ void queue_bring_forward(struct queue *queue, uint64_t at_ns,
     size_t count = 0;
     while (take(queue, &moments[count], &events[count]))
         count++;
-    queue->bucket = at_ns >> QUEUE_BUCKET_BITS; /* the ring is empty, so it may go back */
+    queue->bucket = bucket_of(queue, at_ns); /* the ring is empty, so it may go back */
     for (size_t i = 0; i < count; i++) {
         if (moments[i].at_ns > at_ns && which(&events[i], node))
             moments[i] = (struct moment){at_ns, queue_order(queue)};

@@ -62,8 +62,9 @@ uint64_t disk_term(const struct cluster_state *cluster, uint32_t node, uint64_t 
 }
 
 /* If one write cuts the entry off and a later one restores it, a crash may come between them: then
- * the disk does not hold it. */
-bool disk_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index, uint64_t term)
+ * the disk does not hold it. Every acknowledgement is checked with this, so it makes no calls. */
+__attribute__((flatten)) bool disk_holds(const struct cluster_state *cluster, uint32_t node,
+                                         uint64_t index, uint64_t term)
 {
     const struct disk *disk = &cluster->nodes[node]->disk;
     uint64_t now = disk_term(cluster, node, index);

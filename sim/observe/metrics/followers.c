@@ -175,10 +175,6 @@ static void track_restarts(struct followers *followers, const struct cluster_sta
     struct restart_loop *loop = &restart->loop;
     if (record->kind == RECORD_STARTED) {
         *restart = (struct restart){followers->highest, cluster->now_ns, .loop = *loop};
-    } else if (record->kind == RECORD_FOLLOWS) {
-        restart->leader = record->peer;
-        if (record->peer && !restart->follows_ns)
-            restart->follows_ns = cluster->now_ns;
     } else if (cluster->nodes[record->node]->applied >= restart->target) {
         loop->count = 0;
     } else if (could_catch_up(cluster, record->node, restart)) {
@@ -195,16 +191,16 @@ struct restart_loop followers_restart_loop(const struct measures *measures)
     return ((const struct followers *)measures_state(measures, &family_followers))->longest_loop;
 }
 
-static void track_follower_lag(void *state, const struct cluster_state *cluster,
-                               const struct record *record)
+/* Not inlined, so that the frequent RECORD_FOLLOWS does not pay for its registers. */
+__attribute__((noinline)) static void track_follower_lag(struct followers *followers,
+                                                         const struct cluster_state *cluster,
+                                                         const struct record *record)
 {
-    struct followers *followers = state;
     if (record->kind == RECORD_APPLY_DISCARDED || record->kind == RECORD_CRASHED)
         track_discarding_nodes(followers, record);
-    if (record->kind == RECORD_STARTED || record->kind == RECORD_FOLLOWS ||
-        record->kind == RECORD_CRASHED)
+    if (record->kind == RECORD_STARTED || record->kind == RECORD_CRASHED)
         track_restarts(followers, cluster, record);
-    if (record->kind == RECORD_APPLY_DISCARDED || record->kind == RECORD_FOLLOWS)
+    if (record->kind == RECORD_APPLY_DISCARDED)
         return;
     if (record->kind == RECORD_APPLIED)
         on_applied(followers, cluster, record);
@@ -214,6 +210,19 @@ static void track_follower_lag(void *state, const struct cluster_state *cluster,
         restart_lag_measurement(followers, cluster);
     if (followers->members_from != cluster->members_from)
         restart_lag_measurement(followers, cluster);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct followers *followers = state;
+    if (record->kind != RECORD_FOLLOWS) {
+        track_follower_lag(followers, cluster, record);
+        return;
+    }
+    struct restart *restart = &followers->restarts[record->node];
+    restart->leader = record->peer;
+    if (record->peer && !restart->follows_ns)
+        restart->follows_ns = cluster->now_ns;
 }
 
 /* Returns how many members are now behind in applying committed entries, and since when. */
@@ -271,7 +280,7 @@ const struct family family_followers = {
     .tally_width = ROWS,
     .open = reset_follower_lag,
     .close = close_followers,
-    .observe = track_follower_lag,
+    .observe = observe,
     .mark = save_lag_at_window_edge,
     .value = follower_lag_metric_value,
 };
