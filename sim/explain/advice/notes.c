@@ -105,7 +105,9 @@ static void note_harms(const struct advice *advice, struct row *row)
         if (is_added(&seen, id)) {
             if (!adds || id == HARM_data_lost)
                 add_note(row, harms_have(HARMS_OF_DATA, id) ? NOTE_RISK : NOTE_ADDS,
-                         str("New harm: %s.", harm));
+                         seen.after > seen.before
+                             ? str("New harm: %s.", harm)
+                             : str("New harm on this seed: %s.", harm_name(id)));
             adds = true;
         } else if (id == HARM_data_lost ? seen.after
                                         : !leaves && (is_subject ? seen.after : is_usual(&seen))) {
