@@ -1,5 +1,8 @@
 /* Decides when a run ends. After its `duration` no new fault begins, and the same run continues
- * until it has settled or reached its limit. See "The end of a run" in docs/measures.md. */
+ * until it has settled or reached its limit. See "The end of a run" in docs/measures.md.
+ *
+ * A fault and its repair each get an ordinary failover to show their effects, but the restart after
+ * a crash or a stop gets only an election timeout if the cluster has fully recovered by then. */
 #ifndef SIM_OBSERVE_RUN_SETTLE_H
 #define SIM_OBSERVE_RUN_SETTLE_H
 

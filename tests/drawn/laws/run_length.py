@@ -2,11 +2,11 @@
 from collections.abc import Iterator
 
 from incident_faults import random_fault
-from incidents import cut_short, with_loose_ends
+from incidents import cut_short, random_incident, with_loose_ends
 from laws.case import FEATURES, Case, require
 from laws.outage_harms import HARMS, harmful_incident, removed_harms
 from laws.reading import (ORDINARY_REQUEST_MS, ROUNDING_MS, changed_figures, changed_results, figure, harms, leader_outages,
-                          lists_all_outages, outage_metrics, row_end_ms, row_length_ms, wait_metrics)
+                          lists_all_outages, outage_metrics, row_end_ms, row_length_ms, run_length_ms, wait_metrics)
 from laws.runner import law
 from scenario_facts import SPORADIC, Json, actions_of, faults_of, last_change_ms, ms, ordinary_failover_ms, parse_ms
 
@@ -100,6 +100,25 @@ def early_end_hides_nothing(case: Case) -> Iterator[str]:
     if misses_limit(before) and all(row["start_ms"] < settled for row in before["outages"]):
         case.count("missed limit", scenario)
         yield from newly_met(before, case.run("limited-shorter", cut_short(case.chance, scenario)))
+
+
+@law("ended early", "Raft", "Kafka")
+def late_restart_hides_nothing(case: Case) -> Iterator[str]:
+    """A run that ends less than an ordinary failover after its last restart has the results of one that lasts that long,
+    although the slowest of more ordinary requests may be a little slower. Some nodes lack pre-vote, to disrupt when they return.
+    reports/methods.md: "gets only an election timeout if the cluster has fully recovered by then"
+    """
+    scenario = random_incident(case.seed, ["crash", "stop", "majority"])
+    if not case.has_topics and case.chance.random() < 0.5:
+        scenario["cluster"]["raft"] |= {"pre_vote": False, "peer_backoff": ["10ms", "10240ms"]}
+    restart = max(last_change_ms(scenario, fault) for fault in faults_of(scenario))
+    short, long = (case.run(name, scenario | {"duration": ms(restart + time)})
+                   for name, time in (("at-restart", 1), ("longer", ordinary_failover_ms(scenario))))
+    require(run_length_ms(short) < long["simulated_ms"])
+    case.count("ended early", scenario)
+    if figure(long, "client.wait_ms") < ORDINARY_REQUEST_MS:
+        long["metrics"]["client.wait_ms"] = short["metrics"].get("client.wait_ms")
+    yield from changed_results(short, long)
 
 
 @law("missed limit", *FEATURES)
