@@ -29,38 +29,37 @@ print("the mean is", mean)
 sys.exit(not float(least) <= mean <= float(most))' "$1" "$2" "$3"
 }
 
-# ---- loss: the fast path ends at 2 % ----
+# ---- loss on the fast path, which ends at 10 % ----
 
-# Succeeds if a metric's p70 differs by less than a share on the two sides of that limit.
-# Arguments: metric, share, scenario name, number of runs, flags.
-same_across_limit()
+# Succeeds if a metric's p70 at 2 % loss differs by less than a share between the fast path and simulated packets.
+# A negligible rate of duplicates turns the fast path off. Arguments: metric, share, scenario name, number of runs, flags.
+same_on_both_paths()
 {
-    local loss
-    for loss in 2 2.001; do
-        "$program" sweep "$folder/$3.json" --runs "$4" --jobs 1 --format csv --set "network.loss=$loss%" "${@:5}" \
-            >"$folder/$loss.csv"
-    done
+    local sweep=("$program" sweep "$folder/$3.json" --runs "$4" --jobs 1 --format csv --set network.loss=2% "${@:5}")
+    "${sweep[@]}" >"$folder/fast.csv"
+    "${sweep[@]}" --set network.duplicate=0.000000001 >"$folder/slow.csv"
     python3 -c '
 import csv, statistics, sys
 metric, share, *files = sys.argv[1:]
 fast, slow = (statistics.quantiles((float(row[metric]) for row in csv.DictReader(open(file))), n=10)[6] for file in files)
 print("the values are", fast, "and", slow)
-sys.exit(abs(fast - slow) >= float(share) * slow)' "$1" "$2" "$folder/2.csv" "$folder/2.001.csv"
+sys.exit(abs(fast - slow) >= float(share) * slow)' "$1" "$2" "$folder/fast.csv" "$folder/slow.csv"
 }
 plan fetches '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}},
   "network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "2ms"}}'
 holds "a lost fetch waits as long for its retransmission on the fast path as with packets" \
-    same_across_limit followers.lag_ms 0.03 fetches 200
+    same_on_both_paths followers.lag_ms 0.03 fetches 200
 plan reads '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "nomad"}},
   "network": {"transport": "tcp", "latency": {"exponential": "10ms"}}, "disk": {"fsync": "30ms"},
   "clients": [{"propose": {"every": "160ms", "from": "3s"}}, {"read": {"every": "160ms", "from": "3s"}}]}'
 holds "Nomad's reads wait as long for a full pipeline on the fast path as with packets" \
-    same_across_limit read.latency_ms 0.06 reads 100
+    same_on_both_paths read.latency_ms 0.06 reads 100
 plan idle '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "nomad"}},
   "network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "0s"}}'
-holds "Nomad's leader sends its separate heartbeats on the fast path too" same_across_limit messages.sent 0.05 idle 60
-holds "with dial_ahead, no vote waits for a dial on either side of the limit" \
-    same_across_limit startup.total_ms 0.02 idle 60 --set network.connections.dial_ahead=true --set network.latency=50ms
+holds "Nomad's leader sends its separate heartbeats on the fast path too" \
+    same_on_both_paths messages.sent 0.05 idle 60 --set network.loss=10%
+holds "with dial_ahead, no vote waits for a dial on either path" \
+    same_on_both_paths startup.total_ms 0.02 idle 60 --set network.connections.dial_ahead=true --set network.latency=50ms
 
 # Succeeds if one large command crosses a path with round trips of 50 ms within 20 % of the rate that Linux reached.
 # Arguments: loss, size in MB, Linux's MB/s. It takes the median of 11 seeds.

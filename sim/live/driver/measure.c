@@ -8,6 +8,8 @@
 /* The time of a Raft step is measured only on links with at most this much jitter. More jitter
  * would hide the step's time. */
 #define JITTER_MAX_NS (2 * NS_PER_MS)
+/* With over 2 % loss, too many samples would include a retransmission. */
+#define LOSS_MAX (UINT64_MAX / 50)
 
 /* ---- steps ---- */
 
@@ -15,10 +17,10 @@
 static bool has_steady_latency(const struct world *world, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = world->state.scenario;
-    const struct distribution *latency =
-        &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]].latency;
-    return net_is_clean(world, from, to) &&
-           distribution_high(latency) - distribution_min(latency) <= JITTER_MAX_NS;
+    const struct link_class *class =
+        &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]];
+    return net_is_clean(world, from, to) && class->loss <= LOSS_MAX &&
+           distribution_high(&class->latency) - distribution_min(&class->latency) <= JITTER_MAX_NS;
 }
 
 /* Returns true if a fault that could delay a vote was in effect at any time since `from_ns`.
