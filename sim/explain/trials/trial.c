@@ -119,29 +119,6 @@ uint64_t run_past_missing_targets(struct run *run, struct scenario *scenario, ui
     return targetless;
 }
 
-/* Runs the changed scenario once, as trial `number`, and returns its score. */
-static struct score run_trial(const struct trials *trials, struct run *run,
-                              const struct trial_variant *variant, uint32_t number)
-{
-    struct scenario scenario = {0};
-    struct score score = {0};
-    if (apply_variant(variant, trials->scenario, &scenario)) {
-        struct observed seen;
-        bool waits_longer = longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario);
-        uint64_t targetless = run_past_missing_targets(
-            run, &scenario, (trials->seed + number) & WHOLE_MAX,
-            &(struct run_options){.event_limit = trials->event_limit,
-                                  .yardstick = waits_longer ? trials->scenario : NULL,
-                                  .subscribe = observed_open,
-                                  .context = &seen});
-        score = score_of(run, &trials->goal);
-        score.seen = seen;
-        score.targetless = targetless;
-    }
-    scenario_close(&scenario);
-    return score;
-}
-
 /* A batch of parallel trials, with a job for each. */
 struct round {
     struct trials *trials;
@@ -150,13 +127,40 @@ struct round {
         uint32_t number;
     } * jobs;
     uint64_t budget; /* in simulated events */
+    /* A worker's latest scenario. Reading it again would take a sixth as long as a run. */
+    const struct trial_variant *applied;
+    struct scenario scenario;
 };
+
+/* Runs the changed scenario once, and returns its score. */
+static struct score run_trial(struct round *round, struct run *run, struct trial_job job)
+{
+    const struct trials *trials = round->trials;
+    struct observed seen;
+    if (round->applied != job.variant) {
+        round->applied = NULL;
+        scenario_close(&round->scenario);
+        if (!apply_variant(job.variant, trials->scenario, &round->scenario))
+            return (struct score){0};
+    }
+    bool waits_longer = longest_timeout_ns(&round->scenario) > longest_timeout_ns(trials->scenario);
+    uint64_t targetless = run_past_missing_targets(
+        run, &round->scenario, (trials->seed + job.number) & WHOLE_MAX,
+        &(struct run_options){.event_limit = trials->event_limit,
+                              .yardstick = waits_longer ? trials->scenario : NULL,
+                              .subscribe = observed_open,
+                              .context = &seen});
+    struct score score = score_of(run, &trials->goal);
+    score.seen = seen;
+    score.targetless = targetless;
+    round->applied = targetless ? NULL : job.variant; /* an entry has become optional */
+    return score;
+}
 
 static void run_job(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
-    const struct round *round = context;
-    const struct score score =
-        run_trial(round->trials, worlds[0], round->jobs[job].variant, round->jobs[job].number);
+    struct round *round = context;
+    const struct score score = run_trial(round, worlds[0], round->jobs[job]);
     bytes_add(result, &score, sizeof score);
 }
 
@@ -203,6 +207,7 @@ void trials_run_each(struct trials *trials, struct trial_variant *const *variant
     if (job_count && trials->spent < budget)
         batch_run_in_order(&(struct job_batch){"reruns", job_count, trials->jobs, &round,
                                                .work = run_job, .take = collect_score});
+    scenario_close(&round.scenario);
 }
 
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count)
