@@ -84,7 +84,7 @@ expect "so does a leader whose messages are held while producers wait" 1 sweep h
 write_variant late '.timeline = [{"at": "50s", "do": "disk-stall", "node": "b1"}, {"at": "58s", "do": "crash", "node": "b1"}]'
 expect "a stall that outlasts the run is followed up to the objective's limit" 0 sweep late
 tells "  and measured in full" "met failover_ms: 16."
-tells "  and blamed on the disk, not on the crash that ended it" "by the disk stall on b1"
+tells "  and blamed on the disk, not on the crash that ended it" "kept the disk stall on b1"
 
 # ---- results that were stored without the objective ----
 
