@@ -85,7 +85,7 @@ quick_hot     := -O1
 default_hot   := $(inlined) $(lto)
 default_warm  := -O1
 default_setup := $(cheap)
-default_cold  := $(cheap)
+default_cold  := -O0
 full_hot      := $(utmost) $(lto)
 full_warm     := -O2
 full_setup    := $(full_hot)
@@ -170,9 +170,32 @@ $(BUILD)/fuzz/%: $(BUILD)/tests/fuzz/%.o $(library) $(BUILD)/flags/link
 # An object that was compiled without -Werror is added to `unchecked`, so that a WERROR=1 build compiles it again. A
 # build with the default compiler and flags tries -Werror first, so that a WERROR=1 build can reuse its objects.
 custom   := $(filter-out file default undefined,$(foreach name,CC CFLAGS CPPFLAGS PROFILE,$(origin $(name))))
-lenient   = $(if $(custom),,$(object) -Werror 2>/dev/null ||) { $(object) && echo 'unchecked += $@' >>$(@:.o=.d); }
+lenient   = $(if $(custom),,$(object) $(precompiled) -Werror 2>/dev/null ||) { $(object) && echo 'unchecked += $@' >>$(@:.o=.d); }
 $(BUILD)/%.o: %.c $(BUILD)/flags/compile
 	$(compiling)[ -d $(@D) ] || mkdir -p $(@D); $(if $(WERROR),$(object),$(lenient))
+
+# In a user's first build, GCC parses the common headers once for each group. A file whose names clash with them is
+# compiled without them by the second attempt. A WERROR=1 build must notice a missing #include, and ccache does not
+# store such objects, so neither uses them.
+first_build := $(if $(WERROR)$(clang)$(custom),,$(word 500,$(missing)))
+ifneq ($(if $(first_build),$(if $(findstring ccache,$(realpath $(shell command -v $(CC)))),,yes)),)
+hot_headers   := inttypes.h math.h stdio.h stdlib.h string.h sim/cluster/stream.h
+setup_headers := $(hot_headers)
+warm_headers  := $(hot_headers) sim/observe/run/run.h
+cold_headers  := $(warm_headers) sim/show/document.h
+# The lowest layers need few of these headers. A file that asks for more than POSIX must do so before any header.
+apart         := $(call below,raft sim/base) $(BUILD)/reports/% \
+                 $(call objects,$(shell grep -lE '^.define _|lab/linux.h' $(sources)))
+define precompile
+$(filter-out $(apart),$($(1))): precompiled := -fpch-deps -include $(BUILD)/headers/$(1).h
+$(filter-out $(apart),$($(1))): | $(BUILD)/headers/$(1).h.gch
+endef
+$(foreach group,hot warm setup cold,$(eval $(call precompile,$(group))))
+$(BUILD)/headers/%.h.gch: $(BUILD)/flags/compile
+	@mkdir -p $(@D) && printf '#include "%s"\n' $($*_headers) >$(@:.gch=)
+	@$(common) $($*_flags) -MMD -MP -x c-header -c -o $@ $(@:.gch=)
+-include $(wildcard $(BUILD)/headers/*.d)
+endif
 
 $(BUILD)/reports/templates.o: $(wildcard sim/show/pages/report/* sim/show/pages/picture/*) sim/live/servers/kafka_client.java
 $(BUILD)/reports/scenarios.o: $(if $(EMBED_SCENARIOS),$(shell find scenarios))

@@ -89,11 +89,11 @@ static uint64_t next_share(uint64_t share)
 }
 
 /* A quantile, where it stands on the axis, and what bounds it. */
-struct place {
+struct tail_point {
     double at, quantile, low, high;
 };
 
-static size_t find_places(const struct drawn_samples *samples, struct place *places)
+static size_t find_places(const struct drawn_samples *samples, struct tail_point *places)
 {
     size_t count = 0;
     for (uint64_t share = 1; share < WHOLE; share = next_share(share)) {
@@ -105,8 +105,8 @@ static size_t find_places(const struct drawn_samples *samples, struct place *pla
         must(count < PLACES_MAX);
         uint64_t rank = quantile_rank(samples->all, share, WHOLE);
         places[count++] =
-            (struct place){tail_axis_position((double)share / WHOLE), samples->items[rank - 1],
-                           samples->items[ranks.low - 1], samples->items[ranks.high - 1]};
+            (struct tail_point){tail_axis_position((double)share / WHOLE), samples->items[rank - 1],
+                                samples->items[ranks.low - 1], samples->items[ranks.high - 1]};
     }
     return count;
 }
@@ -114,7 +114,7 @@ static size_t find_places(const struct drawn_samples *samples, struct place *pla
 void diagram_add_tail(struct diagram *diagram, const struct drawn_samples *samples,
                       enum colour colour, const char *name)
 {
-    struct place places[PLACES_MAX];
+    struct tail_point places[PLACES_MAX];
     size_t count = find_places(samples, places);
     struct series *band = diagram_add(diagram, SERIES_AREA, colour, NULL);
     for (size_t i = 0; i < count; i++)
