@@ -149,13 +149,21 @@ static bool is_in_branch(void)
     return heaps.in_use && heaps.in_use->shared;
 }
 
+struct heap *heap_of(const void *memory)
+{
+    const struct block *block = find_block(memory);
+    if (!block)
+        return NULL;
+    return is_in_branch() ? heaps.in_use : block->heap;
+}
+
 void *reallocate(void *memory, size_t count, size_t size)
 {
     size_t total = total_size(count, size);
     struct block *block = find_block(memory);
     if (!block)
         return add_block(memory ? NULL : heaps.in_use, checked(realloc(memory, total)), total);
-    struct heap *heap = is_in_branch() ? heaps.in_use : block->heap;
+    struct heap *heap = heap_of(memory);
     if (!block->is_saved) {
         remove_block(block);
         return add_block(heap, checked(realloc(memory, total)), total);

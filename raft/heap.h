@@ -25,6 +25,9 @@ void heap_free(struct heap *heap);
 /* Makes new blocks belong to `heap`, or to none if that is NULL. Returns the previous heap. */
 struct heap *heap_use(struct heap *heap);
 struct heap *heap_in_use(void);
+/* Returns the heap to use for memory that this block will point to, or NULL. A cache needs this if
+ * it may be filled from outside its heap. */
+struct heap *heap_of(const void *memory);
 size_t heap_size(const struct heap *heap);
 
 #define IN_HEAP(chosen, ...)                                                                       \

@@ -197,7 +197,7 @@ void *packed_access_compressed_row(const struct packed *array, const struct row_
     if (pages->items[number].open)
         postpone_page_eviction(pages, number);
     else
-        open_page(pages, type, number);
+        IN_HEAP(heap_of(pages), open_page(pages, type, number));
     return (unsigned char *)pages->items[number].bytes + index % PACKED_PAGE * type->size;
 }
 

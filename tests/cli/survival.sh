@@ -205,3 +205,15 @@ plan stops '{"duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "etcd
 results_with() { RAFTSIM_CHECKPOINTS=$1 "$program" sweep "$folder/$2.json" --runs 4 --jobs 1 --format csv; }
 holds "a request that is held when a rerun branches stays held" test "$(results_with all held)" = "$(results_with none held)"
 holds "a client that is about to stop when a rerun branches goes on" test "$(results_with all stops)" = "$(results_with none stops)"
+
+plan packed '{"duration": "25s", "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.1"}},
+ "topics": [{"name": "t", "partitions": 3, "replication_factor": 3, "min_insync_replicas": 2}],
+ "clients": [{"produce": {"topic": "t", "every": "2ms", "from": "5s"}, "at": "b1"}],
+ "timeline": [{"at": "8s", "do": "drop", "kinds": ["produce"], "from": "b1", "to": "b2", "for": "15s", "until_repaired": true}]}'
+expect "a branch leaves the old records that an observer has read" 0 "$program" explain "$folder/packed.json" --at 24s
+
+repairs=$(jq -nc '[range(70) | {at: "\(5 + 4 * .)s", do: "crash", node: ["n1", "n2"], for: "1s", until_repaired: true}]')
+plan repairs '{"duration": "290s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "timeline": '"$repairs"',
+ "clients": [{"propose": {"every": "2s", "from": "100s"}, "at": "n3"}]}'
+at_last() { RAFTSIM_CHECKPOINTS=$1 "$program" run "$folder/repairs.json" --format json | jq -c .outages; }
+holds "with more repairs than checkpoints, branches catch up to the same answers" test "$(at_last all)" = "$(at_last none)"

@@ -186,9 +186,9 @@ static void start(struct rerun_slot *slot, const struct run *original, struct no
     const struct scenario *scenario = original->scenario;
     struct scenario *copy = &slot->scenario;
     drop_branch(slot);
-    deallocate(copy->clients);
+    struct client_plan *clients = copy->clients; /* a branch's checkpoint may point into them */
     *copy = *scenario;
-    copy->clients = allocate(scenario->client_count + 1, sizeof *copy->clients);
+    copy->clients = clients ? clients : allocate(scenario->client_count + 1, sizeof *clients);
     for (uint32_t i = 0; i < scenario->client_count; i++)
         copy->clients[i] = scenario->clients[i];
     copy->max_events += copy->max_events ? RERUN_EVENTS_MAX : 0;
@@ -441,9 +441,12 @@ void rerun_judge_determinism(struct run *run)
 
 bool rerun_forget(struct rerun *rerun)
 {
-    for (size_t i = 0; rerun && i < RERUN_SLOTS; i++)
-        if (rerun->slots[i].scenario.no_repair.from_ns)
-            drop_branch(&rerun->slots[i]);
+    /* Slots are taken in order. */
+    for (size_t i = 0; rerun && i < RERUN_SLOTS && rerun->slots[i].scenario.clients; i++) {
+        drop_branch(&rerun->slots[i]);
+        deallocate(rerun->slots[i].scenario.clients);
+        rerun->slots[i].scenario.clients = NULL;
+    }
     if (!rerun || !rerun->checkpoints.count)
         return false;
     heap_forget_images(run_heap(rerun->original));
@@ -459,7 +462,6 @@ void rerun_free(struct rerun *rerun)
         if (slot->own)
             run_free(slot->own);
         first_served_close(&slot->served);
-        deallocate(slot->scenario.clients);
         deallocate(slot->recoveries);
     }
     map_close(&rerun->answers);

@@ -67,7 +67,8 @@ def branching_equals_replaying(case: Case) -> Iterator[str]:
     scenario = with_stops_and_holds(case, case.copy())
     file = case.save("incident", with_repairs_marked(scenario) if case.seed % 2 else scenario)
     for words in (["run", "--format", "json"], ["sweep", "--runs", "2", "--jobs", "1", "--format", "csv"]):
-        branched, replayed = (case.command(*words, file, RAFTSIM_CHECKPOINTS=mode) for mode in ("all", "none"))
+        modes = ("all" if case.seed % 3 else "if useful", "none")
+        branched, replayed = (case.command(*words, file, RAFTSIM_CHECKPOINTS=mode) for mode in modes)
         case.counts["reruns"] += any(sign in replayed for sign in ('without_repair', '"not-survived"'))
         if WALL_TIME.sub("", branched) != WALL_TIME.sub("", replayed):
             yield f"`{words[0]}` prints other results with checkpoints"
