@@ -243,10 +243,10 @@ static uint64_t find_end_ns(struct rerun_slot *slot, const struct rerun_question
                 return 0;
             return recovery.at_ns > until_ns ? NS_MAX : recovery.at_ns;
         }
-        /* Thousands of partitions may each ask for a moment more, and each advance reads them all.
-         */
-        advance(slot,
-                slot->now_ns + min_u64(max_u64(known_ns - slot->now_ns, NS_PER_S / 4), NS_PER_S));
+        /* Thousands of partitions may each ask for a moment more. Every advance reads them all, and
+         * may swap the whole run, so it lengthens the rerun by at least an eighth. */
+        uint64_t least_ns = max_u64((slot->now_ns - question->change.from_ns) / 8, NS_PER_S / 4);
+        advance(slot, slot->now_ns + max_u64(min_u64(known_ns - slot->now_ns, NS_PER_S), least_ns));
     }
 }
 
@@ -348,6 +348,20 @@ static uint64_t answer(void *run, const struct rerun_question *question)
     return end_ns;
 }
 
+/* Reads only the latest outages, because a long run has many. */
+static bool lacks_leader_since(const struct run *run, uint64_t since_ns)
+{
+    const struct episode *elections;
+    const struct partition_episode *failovers;
+    uint32_t last = measures_episodes(run->measures, &elections) - 1;
+    uint32_t count = measures_partitions(run->measures, &failovers);
+    for (uint32_t i = 1; i <= count && i <= run->scenario->layout.partition_count; i++)
+        if (failovers[count - i].outcome == PARTITION_OPEN &&
+            failovers[count - i].begin_ns < since_ns)
+            return true;
+    return elections[last].outcome == OUTCOME_OPEN && elections[last].begin_ns < since_ns;
+}
+
 /* Returns true if a repair or a stall makes a question about the next step likely. */
 static bool is_rerun_likely(const struct run *run)
 {
@@ -355,13 +369,11 @@ static bool is_rerun_likely(const struct run *run)
     for (uint32_t i = 0; i < world->active_count; i++)
         if (run->scenario->items[run->cluster->deeds[world->active[i]].item].until_repaired)
             return true;
-    for (struct outage one = {0};
-         world->active_count &&
-         outage_next(run->measures, OUTAGES_OF_ALL & ~OUTAGES_OF(CLIENT), &one);)
-        if (one.ending == ENDED_NEVER)
-            return true;
+    /* A shorter outage is rarely asked about. */
+    uint64_t since_ns = run->cluster->now_ns - min_u64(run->cluster->now_ns, RELAPSE_NS);
     return world->active_count &&
-           service_is_silent(measures_service(run->measures), RELAPSE_NS / 2);
+           (lacks_leader_since(run, since_ns) ||
+            service_is_silent_since(measures_service(run->measures), since_ns));
 }
 
 static void offer_checkpoint(void *context, uint64_t next_ns)
