@@ -177,7 +177,7 @@ for (const name of Object.keys(settings).filter(name => name.startsWith('compare
   });
 
 const studies = {
-  '2 values': ['network.loss=1%,10%'],
+  '2 values': ['network.loss=1%,20%'],
   '8 values': ['network.loss=0,0.01,0.02,0.05,0.1,0.15,0.2,0.3'],
   '40 values': ['disk.fsync=5ms..200ms:5ms'],
   'far values': ['disk.fsync=1us..100ms:x10'],
@@ -214,7 +214,7 @@ for (const width of [1200, 390]) {
     const cursor = await page.locator('.cursor:visible').boundingBox();
     assert.ok(Math.hypot(cursor.x + cursor.width / 2 - x, cursor.y + cursor.height / 2 - y) < 2);
     const median = await page.locator('.results tbody tr').last().locator('[data-title=failover]').evaluate(cell => cell.firstChild.data);
-    assert.match(await page.getByRole('tooltip').textContent(), new RegExp(`^p50: ${median} \\(.* to .*\\) at 10 %$`));
+    assert.match(await page.getByRole('tooltip').textContent(), new RegExp(`^p50: ${median} \\(.* to .*\\) at 20 %$`));
     await page.close();
   });
 
