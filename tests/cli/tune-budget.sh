@@ -26,3 +26,7 @@ holds "  and only the new one gets all seeds" jq -e '(.candidates[] | select(.pr
     (.candidates[] | select(.recommended) | .checked_seeds == 200)' "$folder/out"
 expect "if no setting passes" 1 "${far[@]}" --objective 'terms.begun<=0'
 holds "  the current one gets all seeds too" jq -e '.candidates[] | select(.present) | .checked_seeds == 200' "$folder/out"
+rare=(--set sweep.seeds=90..190 --set 'chaos=[{"every": {"exponential": "4000s"}, "until": "20s", "do": "wipe", "node": "all"}]')
+expect "a safety violation that only the checks' seeds reach still fails" 3 "${far[@]}" "${rare[@]}" \
+    --set 'sweep.expect={"terms.begun.mean": "<= 30"}'
+holds "  although the new setting passes them" json_has '.candidates[] | select(.recommended) | .flaw == "none"'

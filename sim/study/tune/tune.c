@@ -243,7 +243,8 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
         tune->scenario; /* the answers must outlive the plan */
     candidate->objectives = runs_objectives(runs, 0);
     tune->lost += runs->lost;
-    if (candidate->present && !tune->broken && runs_verdict(runs, 0) == VERDICT_SAFETY)
+    candidate->is_unsafe = runs_verdict(runs, 0) == VERDICT_SAFETY;
+    if (candidate->present && !tune->broken && candidate->is_unsafe)
         count_broken_runs(tune, runs->sides);
     runs_free(runs);
     if (is_partly_checked(candidate))
@@ -437,11 +438,13 @@ static bool longer_may_help(const struct tune *tune)
 }
 
 /* If no setting passes, the present one competes with the others although it is ruled out. It then
- * needs all seeds of its objectives. */
+ * needs all seeds of its objectives. So it does if the chosen setting violated a safety rule, which
+ * the present one may violate too. */
 static void reconsider_present(struct tune *tune)
 {
     struct candidate *now = &tune->candidates[present_of(tune) - tune->candidates];
-    if (flaw_passes(chosen_of(tune)->flaw) || !is_ruled_out(tune, now) || !is_partly_checked(now))
+    bool passes = flaw_passes(chosen_of(tune)->flaw) && !chosen_of(tune)->is_unsafe;
+    if (passes || !is_ruled_out(tune, now) || !is_partly_checked(now))
         return;
     judge_objectives(tune, now, tune->scenario, now->affordable_seeds);
     tune->chosen = choose_harmless(tune);
