@@ -210,7 +210,7 @@ plan packed '{"duration": "25s", "cluster": {"nodes": ["b1", "b2", "b3", "c1"], 
  "topics": [{"name": "t", "partitions": 3, "replication_factor": 3, "min_insync_replicas": 2}],
  "clients": [{"produce": {"topic": "t", "every": "2ms", "from": "5s"}, "at": "b1"}],
  "timeline": [{"at": "8s", "do": "drop", "kinds": ["produce"], "from": "b1", "to": "b2", "for": "15s", "until_repaired": true}]}'
-expect "a branch leaves the old records that an observer has read" 0 "$program" explain "$folder/packed.json" --at 24s
+expect "a branch leaves the old records that an observer has read" 0 timeout 120 "$program" explain "$folder/packed.json" --at 24s
 
 repairs=$(jq -nc '[range(70) | {at: "\(5 + 4 * .)s", do: "crash", node: ["n1", "n2"], for: "1s", until_repaired: true}]')
 plan repairs '{"duration": "290s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "timeline": '"$repairs"',

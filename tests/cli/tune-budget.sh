@@ -29,4 +29,4 @@ holds "  the current one gets all seeds too" jq -e '.candidates[] | select(.pres
 rare=(--set sweep.seeds=90..190 --set 'chaos=[{"every": {"exponential": "4000s"}, "until": "20s", "do": "wipe", "node": "all"}]')
 expect "a safety violation that only the checks' seeds reach still fails" 3 "${far[@]}" "${rare[@]}" \
     --set 'sweep.expect={"terms.begun.mean": "<= 30"}'
-holds "  although the new setting passes them" json_has '.candidates[] | select(.recommended) | .flaw == "none"'
+holds "  and rules out each new setting that has it" json_has 'any(.candidates[]; .adds_harms == ["safety"] and (.recommended | not))'

@@ -80,20 +80,23 @@ TEST(kept_draws_change_no_interval)
     struct memo memo = {0};
     struct sample samples[2];
     open_samples(samples, 7, CLUSTERS);
-    for (int round = 0; round < 4; round++) {
+    for (int round = 0; round < 5; round++) {
         struct quantile_gap gaps[] = {{.share = 50, .of = 100}, {.share = 50, .of = 100}};
         if (round == 2) /* only the first sample is still known */
             for (uint32_t i = 0; i < CLUSTERS; i++)
                 samples[1].items[i].value *= 2;
         if (round == 3)
             gaps[0].share = gaps[1].share = 90;
+        if (round == 4) /* the same values, paired differently */
+            for (uint32_t i = 0; i < CLUSTERS; i++)
+                samples[1].items[i].cluster = (samples[1].items[i].cluster + 1) % CLUSTERS;
         bootstrap_gaps(samples, CLUSTERS, &gaps[0], 1, NULL);
         bootstrap_gaps(samples, CLUSTERS, &gaps[1], 1, &memo);
         ck_assert(gaps[0].bounded && gaps[1].bounded);
         ck_assert_mem_eq(&gaps[0].paired, &gaps[1].paired, sizeof gaps[0].paired);
         ck_assert_mem_eq(&gaps[0].apart, &gaps[1].apart, sizeof gaps[0].apart);
     }
-    ck_assert_uint_eq(memo.offsets.count, 5);
+    ck_assert_uint_eq(memo.offsets.count, 6);
     memo_close(&memo);
     close_samples(samples);
 }
@@ -433,6 +436,31 @@ TEST_EACH(advice_adds_a_harm_that_is_new_or_clearly_more_frequent, 0, countof(ad
 static const char plan_text[] =
     "{\"duration\": \"4s\", \"cluster\": {\"nodes\": 3}, \"timeline\": [{\"at\": \"2s\", \"do\": "
     "\"crash\", \"node\": \"leader\"}]}";
+
+static uint64_t hash_of_runs(const char *text, struct memo *shared)
+{
+    struct scenario plan;
+    struct error error;
+    ck_assert(scenario_parse(&plan, "plan", text, strlen(text), &error));
+    struct runs *runs = runs_new(1, 3);
+    runs->shared = shared;
+    runs_add_side(runs, &plan);
+    runs_execute(runs, 1, "seeds");
+    uint64_t hash = runs->sides[0].sweep.hash;
+    runs_free(runs);
+    scenario_close(&plan);
+    return hash;
+}
+
+TEST(a_kept_run_stands_in_only_for_its_own_scenario)
+{
+    const char *const texts[] = {plan_text, "{\"duration\": \"3s\", \"cluster\": {\"nodes\": 5}}", plan_text};
+    struct memo shared = {0};
+    for (size_t i = 0; i < countof(texts); i++)
+        ck_assert_uint_eq(hash_of_runs(texts[i], &shared), hash_of_runs(texts[i], NULL));
+    ck_assert_uint_eq(shared.offsets.count, 6);
+    memo_close(&shared);
+}
 
 TEST(runs_are_the_same_however_many_workers_there_are)
 {

@@ -50,6 +50,7 @@ TEST_EACH(a_branch_and_its_original_change_independently, 0, 2)
     if (_i)
         IN_HEAP(heap, change(state, 10));
     struct heap *branch = heap_branch(image);
+    size_t size = heap_size(heap);
     for (int turn = 1; turn <= 2; turn++) {
         heap_swap(branch);
         IN_HEAP(branch, change(state, 100));
@@ -57,6 +58,7 @@ TEST_EACH(a_branch_and_its_original_change_independently, 0, 2)
         heap_swap(branch);
         assert_numbers(state, _i ? 11 : 1);
     }
+    ck_assert_uint_eq(heap_size(heap), size);
     heap_free(branch);
     heap_image_free(image);
     heap_forget_images(heap);

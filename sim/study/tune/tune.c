@@ -243,9 +243,13 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
         tune->scenario; /* the answers must outlive the plan */
     candidate->objectives = runs_objectives(runs, 0);
     tune->lost += runs->lost;
-    candidate->is_unsafe = runs_verdict(runs, 0) == VERDICT_SAFETY;
-    if (candidate->present && !tune->broken && candidate->is_unsafe)
+    bool is_unsafe = runs_verdict(runs, 0) == VERDICT_SAFETY;
+    if (is_unsafe && !candidate->present) {
+        candidate->adds |= HARM_BIT(safety);
+        candidate->adds_seed = runs->sides[0].sweep.first_seeds[VERDICT_SAFETY];
+    } else if (is_unsafe && !tune->broken) {
         count_broken_runs(tune, runs->sides);
+    }
     runs_free(runs);
     if (is_partly_checked(candidate))
         leave_objectives_to_test(candidate);
@@ -438,13 +442,11 @@ static bool longer_may_help(const struct tune *tune)
 }
 
 /* If no setting passes, the present one competes with the others although it is ruled out. It then
- * needs all seeds of its objectives. So it does if the chosen setting violated a safety rule, which
- * the present one may violate too. */
+ * needs all seeds of its objectives. */
 static void reconsider_present(struct tune *tune)
 {
     struct candidate *now = &tune->candidates[present_of(tune) - tune->candidates];
-    bool passes = flaw_passes(chosen_of(tune)->flaw) && !chosen_of(tune)->is_unsafe;
-    if (passes || !is_ruled_out(tune, now) || !is_partly_checked(now))
+    if (flaw_passes(chosen_of(tune)->flaw) || !is_ruled_out(tune, now) || !is_partly_checked(now))
         return;
     judge_objectives(tune, now, tune->scenario, now->affordable_seeds);
     tune->chosen = choose_harmless(tune);

@@ -64,7 +64,6 @@ struct candidate {
     /* The seeds on which these two were judged, and on which `raftsim test` judges them. */
     uint64_t checked_seeds, test_seeds;
     uint64_t affordable_seeds; /* the most that the budget allows for them */
-    bool is_unsafe;            /* one of those runs violated a safety rule */
     /* What the choice says of it. */
     enum flaw flaw;
     bool dominated; /* a longer timeout is faster, and no worse in anything else */
