@@ -1,5 +1,6 @@
 #include "raft/heap.h"
 
+#include <errno.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -128,7 +129,10 @@ static void remove_block(struct block *block)
 
 static size_t total_size(size_t count, size_t size)
 {
-    must(!size || count < SIZE_MAX / size);
+    bool fits = !size || count < SIZE_MAX / size;
+    if (!fits)
+        errno = ENOMEM; /* so that `must` says "out of memory" */
+    must(fits);
     return count && size ? count * size : 1;
 }
 

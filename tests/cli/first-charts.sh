@@ -39,11 +39,11 @@ tells "and in its first card" "Objective leader_changes <= 0 1 in the worst run;
 holds "and opens with the worst run" first_chart_is "worst run"
 holds "the chart's file is still written" test -s "$folder/count/verdict.dat"
 
-expect "a study misses its second objective" 1 "$program" report "$folder/crash.json" --runs 10 --matrix network.loss=0,5% \
+expect "a study misses its second objective" 1 "$program" report "$folder/crash.json" --runs 10 --matrix network.loss=0,20% \
     --objective 'client.wait_ms<=60s' --objective 'failover_ms<=500ms' --out "$folder/study"
 read_page study
 holds "and opens with that objective" first_chart_is "failover_ms <= 500ms"
-holds "whose bars name the parameter" grep -q 'network loss = 5%' "$folder"/study/*-objective-2.dat
+holds "whose bars name the parameter" grep -q 'network loss = 20%' "$folder"/study/*-objective-2.dat
 tells "the head says which row it describes" "10 seeds per row; these lines describe the row with network loss = 0"
 
 expect "a study's rows differ in nothing that matters" 1 "$program" report "$folder/crash.json" --runs 4 --matrix duration=30s,31s \

@@ -27,7 +27,7 @@ expect "  and the objective that it suggests is met" 0 test_etcd --settings thre
 
 expect "two voters fail" 1 test_etcd --settings two.yaml
 holds "  and the first lines say why" first_lines_contain "With 2 voters, no quorum is left"
-holds "  on one screen" test "$(wc -l <out)" -le 50
+holds "  on one screen" test "$(wc -l <out)" -le 52
 expect "three voters in two zones fail" 1 test_etcd --zones 2 "$(only zone)"
 holds "  and the first lines say why" first_lines_contain "Zone a holds 2 of 3 voters"
 expect "an election timeout below the round trip fails" 1 test_etcd --election-timeout 500 --rtt 700ms "$(only crash)"

@@ -492,6 +492,17 @@ const char *describe_vanished_symptom(const struct harm_comparison *comparison)
               format_runs_out_of_total(comparison->gone_runs, comparison->seeds));
 }
 
+/* Returns the metric that shows the harm in the run that the report gives as an example. */
+static const char *metric_showing_harm(const struct harm_comparison *comparison, enum harm_id id)
+{
+    const struct side *side = &comparison->runs->sides[comparison->sides[1]];
+    const struct harm_change *change = &comparison->rows[id];
+    uint64_t job = change->seed - side->shift - comparison->runs->first;
+    return id == HARM_term_churn && change->runs[1] && side->facts[job].account.partition_churn
+               ? "partition.spurious"
+               : harm_at(id)->metric;
+}
+
 /* Returns a clause such as "but 12 runs got worse" if the counts alone do not explain the rating.
  */
 static const char *amounts_text(const struct harm_comparison *comparison, uint32_t row)
@@ -501,8 +512,9 @@ static const char *amounts_text(const struct harm_comparison *comparison, uint32
     if (change->rating == RATING_SAME ||
         change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
         return "";
-    return str("but %s got %s", str_counted(change->against[worse], "run"),
-               worse ? "worse" : "better");
+    return str("but %s got %s%s", str_counted(change->against[worse], "run"),
+               worse ? "worse" : "better",
+               IF(row != ROW_MISSED, " (see --metric %s)", metric_showing_harm(comparison, row)));
 }
 
 /* Completes "3 runs ..." for one side, 0 or 1. */
