@@ -96,7 +96,7 @@ class Case:
 
 def has_cells(run: Json, titles: str, cells: str) -> bool:
     """Returns whether this seed's wait and counts in the printed cells are those of the run. They are the last cells."""
-    failed = round(metric(run, "request.count") * metric(run, "request.failed_share"))
+    failed = float(round(metric(run, "request.count") * metric(run, "request.failed_share")))
     waits = [metric(run, "client.wait_ms"), metric(run, "client.cold_start_wait_ms")]
     figures = {"longest wait": waits, "failed": [failed], "lost": [metric(run, "data.lost")]}
     for title, cell in zip(reversed(re.split(r"  +", titles)[1:]), reversed(re.split(r"  +", cells))):
