@@ -454,7 +454,8 @@ static uint64_t hash_of_runs(const char *text, struct memo *shared)
 
 TEST(a_kept_run_stands_in_only_for_its_own_scenario)
 {
-    const char *const texts[] = {plan_text, "{\"duration\": \"3s\", \"cluster\": {\"nodes\": 5}}", plan_text};
+    const char *const texts[] = {plan_text, "{\"duration\": \"3s\", \"cluster\": {\"nodes\": 5}}",
+                                 plan_text};
     struct memo shared = {0};
     for (size_t i = 0; i < countof(texts); i++)
         ck_assert_uint_eq(hash_of_runs(texts[i], &shared), hash_of_runs(texts[i], NULL));
